@@ -119,8 +119,8 @@ func TestSetsAfterTheTimeLimitOfAConsoleAreALimitOfPaxbank(t *testing.T) {
 
 func TestANodeThatTheKernelKillsForMemoryLosesNoPoints(t *testing.T) {
 	for name, want := range map[string]score.Reason{"the machine lacks memory": score.OutOfMemory, "it kills itself": ""} {
-		k := newClass(t, "sections: [{testset: a.csv}]")
-		k.add("ann", nil)
+		k := newClass(t, "  - {testset: basics.csv}\n")
+		k.add("ann", gradetest.Files{"paxbank.yaml": "node: ./bank {id} {listen} {data}\n"})
 		o, kills := k.options(), 0
 		o.contention = func() float64 { return 1 }
 		o.oomKills = func() int { return kills }

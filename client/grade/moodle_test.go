@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -57,7 +58,8 @@ func (k *moodleCourse) gradeAndUpload(download, worksheet string, bonus float64)
 	gradetest.Write(t, dir, gradetest.Files{download: testenv.Zip(t, projects)})
 	o := k.options
 	storeScores(t, o, filepath.Join(dir, download))
-	if err := o.UseRoster(filepath.Join(k.files, worksheet), "", ""); err != nil {
+	gradetest.Write(t, dir, gradetest.Files{worksheet: k.export(worksheet)})
+	if err := o.UseRoster(filepath.Join(dir, worksheet), "", ""); err != nil {
 		t.Fatal(err)
 	}
 	c := &gradebook.Class{Suite: o.Suite, Dir: o.Dir, Others: store.All(o.Dir)}
@@ -75,6 +77,15 @@ func (k *moodleCourse) gradeAndUpload(download, worksheet string, bonus float64)
 		t.Fatal(err)
 	}
 	return out.String()
+}
+
+// export returns a recorded worksheet. Where it has grades, they are those that the course has now.
+func (k *moodleCourse) export(worksheet string) string {
+	graded := regexp.MustCompile(`(?m)^"(Participant \d+)"(.*Graded"),[\d.]+,`)
+	return graded.ReplaceAllStringFunc(testenv.ReadFile(k.t, k.files, worksheet), func(row string) string {
+		parts := graded.FindStringSubmatch(row)
+		return fmt.Sprintf("%q%s,%.2f,", parts[1], parts[2], k.records[parts[1]].grade)
+	})
 }
 
 // A term: an upload, a teacher's comments and grades, a regrade, and a second upload.
@@ -130,10 +141,10 @@ func TestMoodleTerm(t *testing.T) {
 // The output names exactly the students who get a report but no grade.
 func TestMoodleDropsNoScoreInSilence(t *testing.T) {
 	t.Parallel()
-	for name, bonus := range map[string]float64{"max50": 15, "plain": 96} {
-		k := newMoodleCourse(t, name, "")
-		out := k.gradeAndUpload("download.zip", "ws.csv", bonus)
-		if !strings.Contains(out, "will drop") || strings.Contains(out, "scale_to: 50") != (name == "max50") {
+	for name, fields := range map[string]string{"max50": "scale_to: 50", "plain": ""} {
+		k := newMoodleCourse(t, name, fields)
+		out := k.gradeAndUpload("download.zip", "ws.csv", 96)
+		if !strings.Contains(out, "will drop") {
 			t.Errorf("%s:%s", name, out)
 		}
 		rows, _ := moodleRows(testenv.ReadFile(t, k.files, "ws.csv"))

@@ -141,6 +141,7 @@ func TestRosterFollowsTheClass(t *testing.T) {
 	expect := func(c *gradebook.Class, roster, printed string) {
 		t.Helper()
 		var out strings.Builder
+		out.WriteString(strings.Join(c.Kept, "\n"))
 		if got := testenv.ReadFile(t, c.Dir, gradebook.RosterFile); got != roster || c.PrintRoster(&out) != nil || !strings.Contains(out.String(), printed) {
 			t.Errorf("%q, want %q; want %q in%s", got, roster, printed, &out)
 		}

@@ -43,7 +43,12 @@ func (r *Roster) takeReplacements() {
 // a number comes back, a teacher has entered it.
 func (r *Roster) noteGiven() {
 	for _, m := range r.matches {
-		given := r.Given[m.Row]
+		given := r.Given[m.Key()]
+		if given == nil { // an earlier release knew only the row
+			given = r.Given[m.Row]
+		}
+		delete(r.Given, m.Row)
+
 		if onSite := slices.IndexFunc(given, func(score string) bool { return r.filled.Shows(m.Before, score) }); onSite > 0 {
 			given = given[onSite:]
 		}
@@ -51,7 +56,7 @@ func (r *Roster) noteGiven() {
 			given = append(slices.DeleteFunc(given, func(score string) bool { return score == m.Score }), m.Score)
 		}
 		if given != nil {
-			r.Given[m.Row] = given
+			r.Given[m.Key()] = given
 		}
 	}
 }

@@ -77,6 +77,14 @@ type Match struct {
 // Scored reports whether the row has got the score of the submission.
 func (m *Match) Scored() bool { return m.Status == Filled || m.Status == Replaced }
 
+// Key names the row in every export. Row does not, since blind marking hides it at first.
+func (m *Match) Key() string {
+	if m.Participant != "" {
+		return "Participant " + m.Participant
+	}
+	return m.Row
+}
+
 // reaches reports whether the ids in the download lead to the row of a link that counts, and to no other.
 func (m *matcher) reaches(l *link, counted map[int]*link) bool {
 	if l.automatic == nil { // only staff know whose it is
@@ -132,6 +140,7 @@ func (r *Roster) Fill(submissions []Submission, attempts Attempts, confirmations
 	r.unscored = map[int]bool{}
 	for _, row := range r.students {
 		about := Match{Line: r.lines[row], Row: m.designation(row), Student: m.shownName(row), Status: NoSubmission, Before: r.rows[row][r.score]}
+		about.Participant = m.participantOf(row)
 		of := func(l *link, is Status) Match {
 			match := about
 			match.Submission, match.Status, match.Reason, match.Score, match.Late = l.Name, is, l.reason, l.Score, l.Identity.Late
@@ -139,8 +148,9 @@ func (r *Roster) Fill(submissions []Submission, attempts Attempts, confirmations
 		}
 		r.unscored[row] = true
 		if l := counted[row]; l != nil {
-			match := of(l, r.write(row, l.Score, comma, status, r.Replaceable[about.Row]))
-			match.Account, match.Participant, match.Reachable = m.accountOf(row), m.participantOf(row), m.reaches(l, counted)
+			replaceable := slices.Concat(r.Replaceable[about.Row], r.Replaceable[about.Key()])
+			match := of(l, r.write(row, l.Score, comma, status, replaceable))
+			match.Account, match.Reachable = m.accountOf(row), m.reaches(l, counted)
 			match.Doubt = strings.HasSuffix(l.reason, otherName)
 			r.addStatus(&match, row, submittedState)
 			r.unscored[row] = !match.Scored()

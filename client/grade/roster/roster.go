@@ -41,7 +41,7 @@ type Roster struct {
 	Similar []string
 	// Max is the maximum that the export states for the column, or "".
 	Max string
-	// Replaceable has the numbers that Fill may write over, by Match.Row. Any other number stays.
+	// Replaceable has the numbers that Fill may write over, by Match.Row or Match.Key. Any other number stays.
 	Replaceable map[string][]string
 
 	rows     [][]string

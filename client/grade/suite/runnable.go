@@ -28,7 +28,7 @@ func (s *Suite) CheckRunnable() (err error) {
 			err = errors.Join(err, fmt.Errorf("%s:%d: section %s is hidden, but students know its seed %d, and can generate its sets. %s",
 				s.Path, sec.line, sec.Name, seed, proposeSeed(sec)))
 		}
-		err = errors.Join(err, sec.Plan.File.Ambiguous, s.checkSpeedRows(sec))
+		err = errors.Join(err, sec.Plan.File.Ambiguous, sec.Plan.Overlooked, s.checkSpeedRows(sec))
 	}
 	return err
 }

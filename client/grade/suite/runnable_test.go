@@ -15,6 +15,7 @@ func TestSuitesThatOpenButDoNotRun(t *testing.T) {
 	dir := t.TempDir()
 	testenv.WriteFiles(t, dir, map[string]string{
 		"shipped.csv": fmt.Sprintf(recipe, 1), "own.csv": fmt.Sprintf(recipe, 918273), "t.csv": "1,(1)\n", "none.csv": "1,(1),[]\n",
+		"lab.csv": "1,(1)\n", "lab_expected.csv": "1,balance,1,10,1\n",
 	})
 	for sections, want := range map[string]string{
 		"{explore: {schedules: 1}}":                                 "<nil>",
@@ -25,6 +26,7 @@ func TestSuitesThatOpenButDoNotRun(t *testing.T) {
 		"{testset: shipped.csv, visibility: after_due_date}":        "a copy of shipped.csv",
 		"{testset: own.csv, commands: hidden}":                      "<nil>",
 		"{testset: t.csv, commands: hidden}":                        "<nil>",
+		"{testset: lab.csv}":                                        "lab_expected.csv",
 		"{testset: none.csv}":                                       "could mean no node or all",
 
 		"{name: A, testset: own.csv}, {name: B, testset: own.csv, commands: hidden}": "section B is hidden",
