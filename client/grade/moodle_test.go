@@ -81,7 +81,7 @@ func (k *moodleCourse) gradeAndUpload(download, worksheet string, bonus float64)
 
 // export returns a recorded worksheet. Where it has grades, they are those that the course has now.
 func (k *moodleCourse) export(worksheet string) string {
-	graded := regexp.MustCompile(`(?m)^"(Participant \d+)"(.*Graded"),[\d.]+,`)
+	graded := regexp.MustCompile(`(?m)^"(Participant \d+)"(.*Graded[^"]*"),[\d.]+,`)
 	return graded.ReplaceAllStringFunc(testenv.ReadFile(k.t, k.files, worksheet), func(row string) string {
 		parts := graded.FindStringSubmatch(row)
 		return fmt.Sprintf("%q%s,%.2f,", parts[1], parts[2], k.records[parts[1]].grade)
