@@ -259,7 +259,7 @@ func (c *gradeCommand) print(d *cli, class *gradebook.Class, err error) (int, er
 	d.noteEach(class.Kept...)
 	// A shard and Gradescope see only a part of the class.
 	if names := class.UnknownNames(); len(names) > 0 && c.Shard == "" && c.Gradescope == "" && err == nil && !class.Interrupted {
-		unknown := usage("%s: %q is not the name of exactly one submission or student: use the names of the gradebook. There is no file to upload until then", class.Suite.OverridesPath, names)
+		unknown := usage("%s: %q is not the name of exactly one submission or student: use the names of the gradebook, or all- and a reason that docs/reference/reasons.md lists. There is no file to upload until then", class.Suite.OverridesPath, names)
 		return result.ExitUsage, errors.Join(class.Print(d.stdout), unknown)
 	}
 	err = errors.Join(err, class.Print(d.stdout), class.PrintRoster(d.stdout), class.PrintReports(d.stdout))

@@ -110,7 +110,7 @@ func finishedRuns(r *score.SectionResult) []score.SectionRun {
 // postpone ends the attempts of sections that have run, as long as the fault that they wait for stays. Another run
 // would be no more final, and a bank that fails by chance could try its luck at every grading.
 func (s *submission) postpone() {
-	if !score.MayPass(s.faults) || s.Again {
+	if !score.MayGoAway(s.faults) || s.Again {
 		return
 	}
 	for _, i := range s.open() {

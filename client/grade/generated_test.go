@@ -75,16 +75,16 @@ func TestGeneratedScores(t *testing.T) {
 	}{
 		"passed":         {score.SectionRun{Sets: []score.SetRun{passed, passed}}, 10, ""},
 		"one missed":     {score.SectionRun{Sets: []score.SetRun{passed, missed}}, 10, "not reached"},
-		"all missed":     {score.SectionRun{Sets: []score.SetRun{missed, missed}}, -1, score.NoSchedules.Cause()},
+		"all missed":     {score.SectionRun{Sets: []score.SetRun{missed, missed}}, -1, score.GeneratedTestsNotRun.Cause()},
 		"confirmed":      {score.SectionRun{Sets: []score.SetRun{missed, failed}, Confirmations: []score.Confirmation{{Set: 2, Verdict: result.Fail, Reduced: "1,Wait(idle),"}}}, 5, ""},
 		"not again":      {score.SectionRun{Sets: []score.SetRun{passed, failed}, Confirmations: []score.Confirmation{{Set: 2, Verdict: result.Pass}}}, 10, "failed once and not again"},
 		"not reduced":    {score.SectionRun{Sets: []score.SetRun{passed, failed}, Confirmations: []score.Confirmation{{Set: 2, Verdict: result.Fail}}}, 5, ""},
 		"void":           {score.SectionRun{Sets: []score.SetRun{passed, failed}, Confirmations: []score.Confirmation{{Set: 2, Verdict: result.Pass}}}, 10, "failed once"},
 		"unknown reruns": {score.SectionRun{Sets: []score.SetRun{passed, failed}, Confirmations: []score.Confirmation{{Set: 2, Verdict: result.Unknown}}}, -1, "set 2;"},
 		"not confirmed":  {score.SectionRun{Sets: []score.SetRun{passed, failed}}, -1, "set 2; 5 of 10 points are certain"},
-		"unknown":        {score.SectionRun{Sets: []score.SetRun{passed, unknown}}, -1, score.UndecidedSchedule.Cause()},
-		"cut short":      {score.SectionRun{Sets: []score.SetRun{passed}, NodesFailed: true}, -1, score.UndecidedSchedule.Cause()},
-		"nothing ran":    {score.SectionRun{}, -1, score.NoSchedules.Cause()},
+		"unknown":        {score.SectionRun{Sets: []score.SetRun{passed, unknown}}, -1, score.GeneratedTestUndecided.Cause()},
+		"cut short":      {score.SectionRun{Sets: []score.SetRun{passed}, NodesFailed: true}, -1, score.GeneratedTestUndecided.Cause()},
+		"nothing ran":    {score.SectionRun{}, -1, score.GeneratedTestsNotRun.Cause()},
 		"no nodes":       {score.SectionRun{NodesFailed: true}, 0, ""},
 	} {
 		for i := range c.run.Sets {
@@ -127,7 +127,7 @@ func TestGeneratedSection(t *testing.T) {
 		t.Helper()
 		expectGrade(t, c, "right", 10, "")
 		expectGrade(t, c, "wrong", 0, "")
-		expectGrade(t, c, "console", -1, score.NoSchedules.Cause())
+		expectGrade(t, c, "console", -1, score.GeneratedTestsNotRun.Cause())
 	}
 	c := k.grade(t.Context(), k.options())
 	expect(c)

@@ -113,6 +113,8 @@ type grader struct {
 	started  time.Time
 	machine  machine.Turns
 	pulse    machine.Pulse
+	// suspendClass is Suspend of the class, for scores that change before anything runs.
+	suspendClass func() error
 
 	mu    sync.Mutex
 	spent bool
@@ -185,6 +187,7 @@ func Run(ctx context.Context, o Options) (_ *gradebook.Class, err error) {
 func newGrader(o Options) *grader {
 	g := &grader{Options: o, factor: o.Speed.Factor(), started: time.Now(), state: map[string]string{}}
 	g.classDir = cmp.Or(o.classDir, o.Dir)
+	g.suspendClass = sync.OnceValue(g.suspend)
 	if g.Progress == nil {
 		g.Progress = func(string) {}
 	}
@@ -211,6 +214,15 @@ func newGrader(o Options) *grader {
 		g.Note = func(string, ...any) {}
 	}
 	return g
+}
+
+func (g *grader) suspend() error {
+	class := &gradebook.Class{Dir: g.Dir}
+	err := class.Suspend()
+	for _, note := range class.Kept {
+		g.Note("%s", note)
+	}
+	return err
 }
 
 // open creates the directory if necessary, locks it, and reads the secret of the class.

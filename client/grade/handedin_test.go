@@ -124,7 +124,7 @@ func TestNoZeroForAnotherMachine(t *testing.T) {
 	expectGrade(t, c, "loose_11", 1, "paxbank-1.yaml is read as paxbank.yaml")
 	expectGrade(t, c, "bare_12", 1, "unpacked: lab")
 	expectGrade(t, c, "twice_13", -1, "beside lab, lab-1")
-	expectGrade(t, c, "link_14", -1, score.Elsewhere.Cause())
+	expectGrade(t, c, "link_14", -1, score.OnlyALink.Cause())
 	expectGrade(t, c, "mac_15", -1, score.OtherSystem.Cause())
 	expectGrade(t, c, "case_16", -1, "differ in case")
 	expectGrade(t, c, "typo_17", -1, score.BadManifest.Cause())

@@ -47,10 +47,6 @@ func Merge(ctx context.Context, o Options, dirs []string) (*gradebook.Class, []M
 			return nil, nil, fmt.Errorf("%s has no shards: name the directories to merge", filepath.Join(o.Dir, store.ShardsDir))
 		}
 	}
-	before := &gradebook.Class{Dir: g.Dir}
-	if err := before.Withdraw(); err != nil {
-		return nil, nil, err
-	}
 	var shards []shardRecord
 	for _, dir := range dirs {
 		record, err := readShard(dir)
@@ -71,7 +67,6 @@ func Merge(ctx context.Context, o Options, dirs []string) (*gradebook.Class, []M
 	if err != nil {
 		return c, nil, err
 	}
-	c.Kept = append(before.Kept, c.Kept...)
 	return c, missing(c, shards), nil
 }
 
@@ -180,6 +175,9 @@ func (g *grader) combine(theirs *score.Grade, from, name string) error {
 	}
 	if err != nil {
 		return fmt.Errorf("copying %s: %w", from, err)
+	}
+	if err := g.suspendClass(); err != nil {
+		return err
 	}
 	if s.last == nil || !score.WasRead(s.last) {
 		s.last = theirs // it knows for which files staff have set a score

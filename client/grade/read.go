@@ -73,7 +73,7 @@ func (s *submission) enterProject(supplied string) error {
 	content := intake.Survey(s.root)
 	manifests := content.Manifests
 	if content.Link != "" && !content.HasSource && manifests == nil {
-		return &score.HeldError{Reason: score.Elsewhere, Detail: content.Link}
+		return &score.HeldError{Reason: score.OnlyALink, Detail: content.Link}
 	}
 	if s.Suite.Manifest == suite.ManifestIgnored {
 		manifests = nil

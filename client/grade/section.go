@@ -41,7 +41,7 @@ func (s *submission) sections(ctx context.Context, how intake.Commands) error {
 		}
 		attempt, sec := s.attempts[i], &s.Suite.Sections[i]
 		if how.Console != "" && suite.Midflight(sec.Generated) {
-			attempt.Hold(&score.HeldError{Reason: score.NoSchedules, Detail: "the messages of a program that runs by its console cannot be held"})
+			attempt.Hold(&score.HeldError{Reason: score.GeneratedTestsNotRun, Detail: "the messages of a program that runs by its console cannot be held"})
 		} else if held := sec.NeedsTestSet(how.Console); held != nil {
 			attempt.Hold(held)
 		} else if ended, err := s.section(ctx, i, s.fingerprint(sec, how), node); !ended {
@@ -94,7 +94,7 @@ func (s *submission) section(ctx context.Context, i int, f *fingerprint.Fingerpr
 			*run = score.SectionRun{Dir: run.Dir, Others: run.Others} // its logs stay
 			return !errors.Is(err, errInterrupted) && withhold(attempt, outcome), nil
 		}
-		run.Complete = !score.MayPass(outcome.Faults)
+		run.Complete = !score.MayGoAway(outcome.Faults)
 		for _, fault := range outcome.Faults {
 			if !slices.Contains(attempt.Faults, fault) {
 				attempt.Faults = append(attempt.Faults, fault)

@@ -80,17 +80,25 @@ func (w *world) checkFiles(shard int) {
 	}
 }
 
-// checkFilesAfterKill: what staff pass on has only the scores that are stored, or is gone.
+// checkFilesAfterKill: the files of the class have no other scores than the stored ones.
 func (w *world) checkFilesAfterKill(shard int) {
 	dir := w.results(shard)
-	upload, _ := os.ReadFile(filepath.Join(dir, gradebook.UploadFile))
-	rows, _ := csv.NewReader(bytes.NewReader(upload)).ReadAll()
-	sent := w.sentReports(dir)
+	table := func(name string) [][]string {
+		data, _ := os.ReadFile(filepath.Join(dir, name))
+		rows, _ := csv.NewReader(bytes.NewReader(data)).ReadAll()
+		return rows
+	}
+	rows, book, sent := table(gradebook.UploadFile), table(gradebook.GradebookFile), w.sentReports(dir)
 	for _, g := range inOrder(w.stored[shard]) {
 		who := g.Submission
 		for _, row := range rows {
 			if points := row[len(row)-1]; slices.Contains(row, who) && points != score.Text(g.Score) {
 				w.fail("after a kill, %s has %q points, and %s in the upload", who, score.Text(g.Score), points)
+			}
+		}
+		for _, row := range book {
+			if slices.Contains(row, who) && !slices.Contains([]string{"", score.Text(g.Score)}, row[slices.Index(book[0], "score")]) {
+				w.fail("after a kill, %s has %q points, and the gradebook has %q", who, score.Text(g.Score), row)
 			}
 		}
 		if checksum, gets := sent[who]; gets && checksum != crc32.ChecksumIEEE([]byte(w.text(dir, "submissions", who, report.HTMLFile))) {

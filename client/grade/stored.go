@@ -9,6 +9,7 @@ import (
 	"paxbank/client/grade/disk"
 	"paxbank/client/grade/feedback"
 	"paxbank/client/grade/fingerprint"
+	"paxbank/client/grade/gradebook"
 	"paxbank/client/grade/intake"
 	"paxbank/client/grade/score"
 	"paxbank/client/grade/store"
@@ -179,6 +180,11 @@ func (s *submission) save() error {
 	s.grade.Reports = 0
 	if s.announce != nil {
 		return s.announce(s.grade, func() error { return s.folder.Save(s.grade) })
+	}
+	if gradebook.Replaces(s.grade, s.last) {
+		if err := s.suspendClass(); err != nil {
+			return err
+		}
 	}
 	return s.folder.Save(s.grade)
 }

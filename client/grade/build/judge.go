@@ -98,7 +98,7 @@ func (f facts) missing() *score.HeldError {
 
 func dependencyReason(fetch bool) score.Reason {
 	if fetch {
-		return score.NotFetchable
+		return score.DownloadFailed
 	}
 	return score.NotFetched
 }

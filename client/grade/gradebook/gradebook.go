@@ -43,12 +43,26 @@ func (c *Class) Write() error {
 	return errors.Join(rosterErr, c.publish(slices.Concat(files, ofRoster)...))
 }
 
-// Withdraw removes the files that staff pass on, before a score changes. Write brings back the upload, and Finish all.
-func (c *Class) Withdraw() error {
+// Withdraw removes the files that staff pass on. Write brings back the upload, and Finish all of them.
+func (c *Class) Withdraw() error { return c.replacePresent(nil, UploadFile, ReportsFile, WorkbookFile) }
+
+const suspended = "A score has changed and this file is not yet written anew. If it stays so: run paxbank grade again.\n"
+
+// Suspend takes all scores out of the files of the class, until the next Write. Call it before a score is replaced by
+// another, so that a kill cannot leave files that contradict each other.
+func (c *Class) Suspend() error {
+	if err := c.Withdraw(); err != nil {
+		return err
+	}
+	return c.replacePresent(disk.Writing([]byte(suspended)), GradebookFile, ClassPageFile, LeaderboardFile, RosterFile, MatchesFile)
+}
+
+// replacePresent gives those of some files that exist a content, or removes them if it is nil.
+func (c *Class) replacePresent(write func(io.Writer) error, names ...string) error {
 	var present []disk.Output
-	for _, name := range []string{UploadFile, ReportsFile, WorkbookFile} {
+	for _, name := range names {
 		if _, err := os.Lstat(filepath.Join(c.Dir, name)); err == nil {
-			present = append(present, disk.Output{Name: name})
+			present = append(present, disk.Output{Name: name, Write: write})
 		}
 	}
 	if present == nil {
@@ -199,6 +213,14 @@ func firstDoubt(r *score.SectionResult) string {
 	return run.Note
 }
 
+// alsoWithoutMajority names that reason if a submission waits for another one first.
+func alsoWithoutMajority(g *score.Grade) string {
+	if !slices.ContainsFunc(g.Sections, func(r score.SectionResult) bool { return r.NoMajority }) || g.Review().Reason() == score.NoMajority {
+		return ""
+	}
+	return score.NoMajority.Cause()
+}
+
 // lostNothing reports whether every section has all its points.
 func lostNothing(g *score.Grade) bool {
 	return !slices.ContainsFunc(g.Sections, func(r score.SectionResult) bool { return r.Score == nil || *r.Score != r.Max })
@@ -213,7 +235,7 @@ func remark(g *score.Grade) string {
 		return textfmt.OneLine(g.Note)
 	}
 	if r := g.Review(); r != nil {
-		return textfmt.Remarks(r.Name+": "+textfmt.OneLine(r.Note), firstDoubt(r))
+		return textfmt.Remarks(r.Name+": "+textfmt.OneLine(r.Note), firstDoubt(r), alsoWithoutMajority(g))
 	}
 	for i := range g.Sections {
 		r := &g.Sections[i]

@@ -29,7 +29,7 @@ func (c *Class) limits() []string {
 		c.naming((*score.Grade).LostToLimit, "Warning: all-waiting has counted as lost what paxbank cannot judge. "+
 			"These scores stay, and are probably too low. Read the reports, and set each score in the overrides: %s"),
 		c.naming(wouldWait, "Warning: an earlier release has given these a final score, and today they would wait for you. "+
-			"The scores stay, and their notes say why. Check them, or grade them with --again: %s"),
+			"The scores stay, and their notes say why. Check them, or name them with --again: %s"),
 		c.naming(c.lostToSharedTime, "Warning: an earlier release has counted sets as lost because other sets had used up their time. "+
 			"These scores stay, and may be too low. Grade them with --again: %s"),
 	)

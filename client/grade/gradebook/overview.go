@@ -224,7 +224,7 @@ func doubtfulLosses(g *score.Grade) (list []overview.Doubt) {
 		ruling, fault := score.RulingOn(r)
 		title := "lost points, and " + fault.Cause
 		listed := slices.ContainsFunc(list, func(d overview.Doubt) bool { return d.Title == title })
-		if ruling == score.StandsOut && !listed && (r.Score != nil || r.EndedWith() != "") {
+		if ruling == score.StandsWithNote && !listed && (r.Score != nil || r.EndedWith() != "") {
 			next := "The score stands. If this is why it lost them, mend it and grade the submission with --again."
 			if fault.Kind == score.Remark && r.EndedWith() != "" {
 				next = fault.Next

@@ -24,11 +24,12 @@ type Refresher struct {
 // NewRefresher returns a refresher. The caller must close it.
 func NewRefresher(class *Class) *Refresher { return &Refresher{class: class} }
 
-// Announce stores the i-th grade of the class with save. If its score changes, the files for the course site go first,
-// so that a kill cannot leave them with the old one.
+// Announce stores the i-th grade of the class with save. If its score changes, the files of the class lose the old one
+// first, so that a kill cannot leave it there.
 func (r *Refresher) Announce(i int, g *score.Grade, save func() error) error {
 	r.mu.Lock()
-	if old := r.class.Grades[i]; score.Text(g.Score) == score.Text(old.Score) && isPresent(g) == isPresent(old) {
+	old := r.class.Grades[i]
+	if score.Text(g.Score) == score.Text(old.Score) && isPresent(g) == isPresent(old) {
 		r.mu.Unlock()
 		return save()
 	}
@@ -38,7 +39,11 @@ func (r *Refresher) Announce(i int, g *score.Grade, save func() error) error {
 	if err != nil {
 		return err
 	}
-	if err := r.class.Withdraw(); err != nil {
+	takeOut := r.class.Withdraw
+	if Replaces(g, old) {
+		takeOut, r.next = r.class.Suspend, time.Time{}
+	}
+	if err := takeOut(); err != nil {
 		return err
 	}
 	if err := save(); err != nil {
@@ -47,6 +52,11 @@ func (r *Refresher) Announce(i int, g *score.Grade, save func() error) error {
 	r.class.Grades[i] = copied
 	r.refresh()
 	return nil
+}
+
+// Replaces reports whether a grade takes the score of an older one away. That may be nil.
+func Replaces(g, old *score.Grade) bool {
+	return old != nil && old.Score != nil && score.Text(g.Score) != score.Text(old.Score)
 }
 
 func deepCopy(g *score.Grade) (copied *score.Grade, err error) {

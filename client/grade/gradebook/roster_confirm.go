@@ -88,7 +88,7 @@ func (c *Class) propose() error {
 			certain[m.Submission] = append(certain[m.Submission], strconv.Quote(m.Row))
 		}
 	}
-	text, added := textfile.Decode(data), ""
+	text, added := r.withoutSpentReplacements(textfile.Decode(data)), ""
 	for _, m := range r.matches {
 		var line, why string
 		_, decided := r.confirmations[m.Submission]
@@ -105,7 +105,7 @@ func (c *Class) propose() error {
 			added += fmt.Sprintf("\n# %s  # %s\n", line, textfmt.OneLine(strings.TrimPrefix(m.Student+": "+why, ": ")))
 		}
 	}
-	if added == "" && err == nil {
+	if text+added == textfile.Decode(data) && err == nil {
 		return nil
 	}
 	isRepeated := func(old []byte) bool { return bytes.Equal(old, data) }

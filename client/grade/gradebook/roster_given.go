@@ -3,6 +3,7 @@ package gradebook
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -79,4 +80,16 @@ func givenByEarlierRelease(dir string) map[string][]string {
 // keepsNumber reports whether a row has not got its score because its cell has another number.
 func (r *Roster) keepsNumber(m roster.Match) bool {
 	return m.Status == roster.Marked && r.filled.NumberIn(m.Before) != ""
+}
+
+// withoutSpentReplacements comments out each confirmed change of a number that has reached the site. If that number
+// comes back, a teacher has entered it again.
+func (r *Roster) withoutSpentReplacements(confirmed string) string {
+	for _, m := range r.matches {
+		if r.replacements[m.Row] != nil && m.Scored() && r.filled.Shows(m.Before, m.Score) {
+			line := regexp.MustCompile(`(?m)^["']?` + regexp.QuoteMeta(replacePrefix+m.Row) + `["']?:[ \t]*[^\s#]`)
+			confirmed = line.ReplaceAllString(confirmed, "# $0")
+		}
+	}
+	return confirmed
 }

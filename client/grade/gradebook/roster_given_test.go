@@ -64,7 +64,8 @@ func TestUploadReplacesOnlyNumbersOfPaxbank(t *testing.T) {
 
 	proposals := testenv.ReadFile(t, dir, ConfirmedFile)
 	testenv.WriteFiles(t, dir, map[string]string{ConfirmedFile: strings.Replace(proposals, `# "replace ann": "0"`, `"replace ann": "0"`, 1)})
-	for onSite, want := range map[string]string{"0": "90", "55": ""} {
+	for _, step := range [][2]string{{"55", ""}, {"0", "90"}, {"90", "90"}, {"0", ""}} {
+		onSite, want := step[0], step[1]
 		if got := upload(t, dir, "ID,Lab\nann,"+onSite+"\n", 90); got != want {
 			t.Errorf("after 0 was confirmed, %s on the site: the upload has %q", onSite, got)
 		}

@@ -86,7 +86,7 @@ func (r *Roster) findings(grades map[string]*score.Grade) (lines []string) {
 	list(roster.NoRow, withReason)
 	list(roster.NoScore, func(m roster.Match) string {
 		if g := grades[m.Submission]; g != nil && g.Score != nil {
-			return fmt.Sprintf("outdated, so left out: %s (%s)", m.Submission, whyEarlier(g))
+			return fmt.Sprintf("outdated: %s (%s); left out", m.Submission, whyEarlier(g))
 		}
 		return "no score yet: " + m.Submission
 	})

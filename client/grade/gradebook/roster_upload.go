@@ -63,12 +63,13 @@ func (c *Class) HasOtherMaximum() bool {
 // aboutOtherMaximum says why there is no upload, and what mends it.
 func (c *Class) aboutOtherMaximum() string {
 	stated, _ := c.Roster.filled.Maximum()
-	text := fmt.Sprintf("There is no %s: the site's maximum is %s, but the scores are out of %s.\n",
+	text := fmt.Sprintf("There is no %s: the site's maximum is %s, and the suite's %s.\n",
 		UploadFile, score.Format(stated), score.Format(suite.RosterMax(c.Suite)))
 	if stated > 0 {
-		text += fmt.Sprintf("To scale them, write `scale_to: %s` in the suite, and grade again.\n", score.Format(stated))
+		const advice = "To multiply all scores by %.3g, write `scale_to: %s` in the suite.\n"
+		text += fmt.Sprintf(advice, stated/c.Suite.Max(), score.Format(stated))
 	}
-	return text + "If the site's maximum is wrong, correct it there, and export again.\n"
+	return text + "To keep them, correct the maximum on the site or in the export.\n"
 }
 
 // notTaken names every student whose score the site will not take as it is.

@@ -7,11 +7,12 @@
 //	reason.go, reasons.go  the reasons; codes.go has their codes
 //	rules.go               Rules.Apply scores one section, step by step
 //	sets.go                the share of each set, over all runs
+//	setrun.go              the result of a set in one run
 //	unknown.go             why a set has no verdict
 //	unjudged.go            the points that a console's pass does not cover
 //	hold.go                what holds the score of a section
 //	fault.go               when a fault of staff, the machine or paxbank excuses lost points
 //	total.go               what holds a whole submission, and its total
-//	override.go            the decisions of staff
+//	override.go            the scores that staff have set; suite.OverrideOf says which line counts
 //	retain.go              which results stay when a section runs again
 package score

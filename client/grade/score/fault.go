@@ -45,8 +45,8 @@ func NewFault(kind FaultKind, reason Reason, detail string) Fault {
 
 func (f Fault) String() string { return f.Cause + ": " + f.Detail }
 
-// MayPass reports whether any of the faults can be gone at the next grading.
-func MayPass(faults []Fault) bool {
+// MayGoAway reports whether any of the faults can be gone at the next grading.
+func MayGoAway(faults []Fault) bool {
 	return slices.ContainsFunc(faults, func(f Fault) bool {
 		return f.Kind == Breakdown || f.Kind == Shortage || f.Kind == Temporary
 	})
@@ -67,15 +67,15 @@ type Ruling int
 
 // The rulings.
 const (
-	Stands    Ruling = iota // the points are final
-	StandsOut               // they are final, and the class page names the fault
-	Retry                   // no score; the next grading tries again
-	NeedsLook               // no score until staff have acted
-	Void                    // no result at all; it is repeated
+	Stands         Ruling = iota // the points are final
+	StandsWithNote               // they are final, and the class page names the fault
+	Retry                        // no score; the next grading tries again
+	NeedsLook                    // no score until staff have acted
+	Void                         // no result at all; it is repeated
 )
 
 // IsFinal reports whether the points count as they are.
-func (r Ruling) IsFinal() bool { return r == Stands || r == StandsOut }
+func (r Ruling) IsFinal() bool { return r == Stands || r == StandsWithNote }
 
 // Decide is the rule that lost points are final only if all that others supplied has worked. It returns the fault
 // on which the ruling rests, unless that is Stands. No ruling gives a point, so it does not pay to cause a fault.
@@ -103,8 +103,8 @@ var rulingsOnLostPoints = map[FaultKind]struct{ ifRan, ifNotStarted Ruling }{
 	Temporary: {Retry, Retry},
 	Obstacle:  {NeedsLook, NeedsLook},
 	Mismatch:  {NeedsLook, NeedsLook},
-	Doubt:     {StandsOut, NeedsLook},
-	Remark:    {StandsOut, StandsOut},
+	Doubt:     {StandsWithNote, NeedsLook},
+	Remark:    {StandsWithNote, StandsWithNote},
 }
 
 // RulingOn returns the ruling on a section that has been scored.
@@ -114,4 +114,4 @@ func RulingOn(r *SectionResult) (Ruling, Fault) {
 }
 
 // AwaitsRetry reports whether a section has no score because of a fault that may pass.
-func AwaitsRetry(r *SectionResult) bool { return r.Score == nil && MayPass(r.Faults) }
+func AwaitsRetry(r *SectionResult) bool { return r.Score == nil && MayGoAway(r.Faults) }

@@ -5,7 +5,7 @@ import "testing"
 func TestDecide(t *testing.T) {
 	// The ruling on lost points for the gravest fault: if nothing has run, and if the programs have.
 	want := map[FaultKind][2]Ruling{
-		"": {Stands, Stands}, Remark: {StandsOut, StandsOut}, Doubt: {NeedsLook, StandsOut}, Obstacle: {NeedsLook, NeedsLook},
+		"": {Stands, Stands}, Remark: {StandsWithNote, StandsWithNote}, Doubt: {NeedsLook, StandsWithNote}, Obstacle: {NeedsLook, NeedsLook},
 		Temporary: {Retry, Retry}, Shortage: {Void, Retry}, Breakdown: {Void, Void},
 	}
 	kinds := []FaultKind{Remark, Doubt, Obstacle, Temporary, Shortage, Breakdown}

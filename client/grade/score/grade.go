@@ -36,7 +36,7 @@ const (
 	Broken Status = "grader error"
 )
 
-// Final reports whether the status is final.
+// Final reports whether grading has come to an end. The score of a section that has run may still wait for staff.
 func (s Status) Final() bool { return s == Graded || s == Failed }
 
 // Grade is the content of grade.json: the result of one submission.

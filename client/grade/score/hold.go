@@ -103,11 +103,11 @@ func (r *SectionResult) whyUnmeasured(run *SectionRun, measure string) (Reason, 
 	case r.Console == "":
 		return UndecidedGoal, "not known, since a fault or a command that it needs did not happen, or a wait was cut short"
 	case timing == nil:
-		return Unmeasured, cmp.Or(run.Note, "the sets of the section did not all pass")
+		return SpeedNotMeasured, cmp.Or(run.Note, "the sets of the section did not all pass")
 	case HigherIsBetter(measure) || timing.Throughput == nil:
-		return Unmeasured, cmp.Or(timing.NoThroughput, "a console does not show which commands are healthy")
+		return SpeedNotMeasured, cmp.Or(timing.NoThroughput, "a console does not show which commands are healthy")
 	}
-	return Unmeasured, cmp.Or(timing.NoLatency, "a console shows only the latency of transfers, and the first set had no commit of this kind")
+	return SpeedNotMeasured, cmp.Or(timing.NoLatency, "a console shows only the latency of transfers, and the first set had no commit of this kind")
 }
 
 // holdForGeneratedTests holds a section of generated tests if one has no verdict, or if none has tested anything.
@@ -135,11 +135,11 @@ func (r *SectionResult) holdForGeneratedTests(earned float64) {
 	switch {
 	case !tested:
 		const certain = 0 // its sets have passed without a test
-		r.hold(NoSchedules.Review(), certain, NoSchedules.Cause()+": no schedule reached its situation with a verdict")
+		r.hold(GeneratedTestsNotRun.Review(), certain, GeneratedTestsNotRun.Cause()+": no schedule reached its situation with a verdict")
 		r.Verdict = result.Unknown
 	case len(undecided) > 0:
-		why := UndecidedSchedule.Cause() + ": set " + textfmt.OneLine(strings.Join(undecided, ", "))
-		r.hold(UndecidedSchedule.Review(), earned, r.withCertain(why, earned))
+		why := GeneratedTestUndecided.Cause() + ": set " + textfmt.OneLine(strings.Join(undecided, ", "))
+		r.hold(GeneratedTestUndecided.Review(), earned, r.withCertain(why, earned))
 	}
 }
 
@@ -155,4 +155,13 @@ func (r *SectionResult) holdForFaults(earned float64) {
 		why = fault.Cause
 	}
 	r.hold(fault.Review, earned, fmt.Sprintf("%s of %s points so far; %s", Format(earned), Format(r.Max), why))
+}
+
+// holdOneTestForFaults is holdForFaults for a failed section that is one test, which releases up to 0.13.0 never held.
+func (r *SectionResult) holdOneTestForFaults() {
+	if !r.Exempt {
+		r.holdForFaults(0)
+	} else if ruling, fault := RulingOn(r); !ruling.IsFinal() {
+		r.WouldWait = fault.Reason
+	}
 }

@@ -78,3 +78,18 @@ func TestWhatALimitCosts(t *testing.T) {
 		}
 	}
 }
+
+func TestAFaultOfOthersHoldsAFailedTest(t *testing.T) {
+	rules := Rules{Points: 1, Passes: PassesAll, OneTest: true, Sets: []Weight{{Number: 1, Max: 1}}}
+	r := SectionResult{
+		Status: Graded, Faults: []Fault{NewFault(Mismatch, OtherVersion, "")},
+		Runs: []SectionRun{{Sets: []SetRun{{Set: 1, Verdict: result.Fail, Max: 1}}}},
+	}
+	if rules.Apply(&r); r.Score != nil || r.Reason() != OtherVersion {
+		t.Errorf("score %q, reason %q", Text(r.Score), r.Reason())
+	}
+	r.Exempt = true
+	if rules.Apply(&r); Text(r.Score) != "0" || r.WouldWait != OtherVersion {
+		t.Errorf("by an earlier release: score %q, would wait for %q", Text(r.Score), r.WouldWait)
+	}
+}

@@ -32,9 +32,11 @@ const (
 	// Final: the score stands, and the class page names the reason.
 	Final Effect = "final"
 	// LostOnNodes: a bank on nodes loses the set, and its score is final. A console waits, because from outside a
-	// description that does not fit looks like a program that hangs.
+	// description that does not fit looks like a program that hangs. Once its description has worked, a console that
+	// hangs fails the set, which is then not unknown: see CountUnanswered.
 	LostOnNodes Effect = "final on nodes; a console waits"
-	// WaitsIfLost: full points are final. If any are lost the score waits, as far as Decide says.
+	// WaitsIfLost: full points are final. If any are lost the score waits. There is one exception: a download that paxbank
+	// has refused excuses nothing if the program has run. The stages report these reasons as faults; see fault.go.
 	WaitsIfLost Effect = "waits if points are lost"
 	// WaitsIfEarned: 0 points are final. If any are earned the score waits, because they were not judged.
 	WaitsIfEarned Effect = "waits if points are earned"

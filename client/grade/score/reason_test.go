@@ -96,7 +96,7 @@ func TestEveryUnknownSetHasItsReason(t *testing.T) {
 		{unknownSet(&record.Console{Outlasted: time.Second}, result.LocalExecution), LocalExecution},
 		{unknownSet(&record.Console{Outlasted: time.Second}, result.BalancesMissing), MissedDeadline},
 		{unknownSet(&record.Console{}, result.SearchLimit), SearchLimit},
-		{unknownSet(&record.Console{Doubt: "raise `deadline`"}, result.LocalExecution), Misfit},
+		{unknownSet(&record.Console{Doubt: "raise `deadline`"}, result.LocalExecution), DescriptionFails},
 		{unknownSet(&record.Console{Doubt: "early", DoubtKind: record.TooEarly}, ""), MissedDeadline},
 		{unknownSet(&record.Console{Doubt: "busy", DoubtKind: record.HeldUp}, ""), HeldUp},
 		{unknownSet(&record.Console{Doubt: "untyped", Untested: true}, ""), NotTested},
@@ -135,7 +135,7 @@ func TestNodesLoseOnlyTheirOwnUnknownSets(t *testing.T) {
 		}
 	}
 
-	unmeasured := result.Check{Source: result.SourceExpected, Verdict: result.Unknown, Reason: result.SpeedNotMeasured}
+	unmeasured := result.Check{Source: result.SourceExpected, Verdict: result.Unknown, Reason: result.SpeedRows}
 	set := SetRunOf(&record.Set{}, &result.SetVerdict{Verdict: result.Unknown, Checks: []result.Check{unmeasured}})
 	if r := gradeOf("", *set).Sections[0]; r.Reason() != SpeedRows {
 		t.Errorf("a row without a figure: score %q, note %q", Text(r.Score), r.Note)

@@ -51,7 +51,7 @@ var Reasons = []Meaning{
 		Next:  "If it refuses the test set, mend that file. " + describeAgain,
 	},
 	{
-		Reason: Misfit, Party: OfDescription, Effect: Waits, Remedy: Describe,
+		Reason: DescriptionFails, Party: OfDescription, Effect: Waits, Remedy: Describe,
 		Cause: "it does not work with its description",
 		Next:  describeAgain,
 	},
@@ -86,7 +86,7 @@ var Reasons = []Meaning{
 		Next:  gradeAgain,
 	},
 	{
-		Reason: UndecidedSchedule, Party: OfMachine, Effect: Waits,
+		Reason: GeneratedTestUndecided, Party: OfMachine, Effect: Waits,
 		Cause: "a generated test has no verdict",
 		Next:  "Read its report. Then grade it with --again, or set a score in `overrides`.",
 	},
@@ -111,7 +111,7 @@ var Reasons = []Meaning{
 		Next:  "Take these sets out of the section, or set a score in `overrides`.",
 	},
 	{
-		Reason: NoSchedules, Party: OfPaxbank, Effect: Waits, OwnLine: true,
+		Reason: GeneratedTestsNotRun, Party: OfPaxbank, Effect: Waits, OwnLine: true,
 		Cause: "the generated tests cannot run on it",
 		Next:  "Read its report. Then test its faults by hand, and set a score in `overrides`.",
 	},
@@ -130,20 +130,20 @@ var Reasons = []Meaning{
 	{
 		Reason: FieldMissing, Party: OfDescription, Effect: WaitsIfEarned, Remedy: Describe,
 		Cause: "its own description lacks a field that its sets need",
-		Next: "Its note names the field. To have these sets judged, " + supplyDescription +
-			". To count them as lost, add `all-field-missing: {score: certain, reason: WHY}` to `overrides`.",
+		Next: "Its note names the field. To have these sets judged, " + supplyDescription + ", and check that the result " +
+			"has that field. To count them as lost, add `all-field-missing: {score: certain, reason: WHY}` to `overrides`.",
 	},
 	{
 		Reason: NoMajority, Party: OfProgram, Effect: WaitsIfEarned, OwnLine: true,
 		Cause: "it commits without a majority",
-		Next: "Read the evidence on the class page, and its code. Then set its score in `overrides`, or decide all " +
-			"of these with a line such as `all-no-majority: {score: 0, reason: WHY}`.",
+		Next: "Read its code, and what it printed without a majority, which the class page quotes. Then set its score in " +
+			"`overrides`, or decide all of these with a line such as `all-no-majority: {score: 0, reason: WHY}`.",
 	},
 	{
 		Reason: NoTransfer, Party: OfProgram, Effect: WaitsIfEarned, OwnLine: true,
 		Cause: "it changed no balance in any set",
-		Next: "Add a set in which a balance has to change, and grade again. Or read its output, and add a line such" +
-			" as `all-no-transfer: {score: 0, reason: WHY}` to `overrides`.",
+		Next: "Add a set in which a balance has to change, and grade again. Or read its output, and add " +
+			"`all-no-transfer: {score: 0, reason: WHY}` to `overrides`. With `score: certain`, the points of its runs count.",
 	},
 	{
 		Reason: SpeedRows, Party: OfStaff, Effect: Waits, OwnLine: true,
@@ -152,7 +152,7 @@ var Reasons = []Meaning{
 			"count their points as lost, add `all-speed-rows: {score: certain, reason: WHY}` to `overrides`.",
 	},
 	{
-		Reason: Unmeasured, Party: OfPaxbank, Effect: Waits, OwnLine: true,
+		Reason: SpeedNotMeasured, Party: OfPaxbank, Effect: Waits, OwnLine: true,
 		Cause: "its speed could not be measured",
 		Next: "Read its report, and try `paxbank bench --console` on it. Then " + supplyDescription +
 			", or set a score in `overrides`.",
@@ -232,7 +232,7 @@ var Reasons = []Meaning{
 		Next:  "Grade again with --fetch, which lets builds download.",
 	},
 	{
-		Reason: NotFetchable, Party: OfMachine, Effect: WaitsIfLost,
+		Reason: DownloadFailed, Party: OfMachine, Effect: WaitsIfLost,
 		Cause: "a dependency could not be downloaded",
 		Next:  "fetch.log names the cause for each file, and what mends it. Then grade again with --fetch.",
 	},
@@ -244,7 +244,7 @@ var Reasons = []Meaning{
 
 	// A console may have been unable to read the test set.
 	{
-		Reason: RefusedTestSet, Party: OfStaff, Effect: WaitsIfLost,
+		Reason: EndedOnTestSet, Party: OfStaff, Effect: WaitsIfLost,
 		Cause: "it ended on the test set before it showed a balance",
 		Next: "Read its last words in its report. If it cannot read the file, mend that and grade again. Otherwise " +
 			"check its description, or set a score in `overrides`.",
@@ -262,7 +262,7 @@ var Reasons = []Meaning{
 		Next:  "Unpack it into a directory with the submission's name, and grade that.",
 	},
 	{
-		Reason: Elsewhere, Party: OfProgram, Effect: Waits, Remedy: GradeCopy,
+		Reason: OnlyALink, Party: OfProgram, Effect: Waits, Remedy: GradeCopy,
 		Cause: "it has a link and no files",
 		Next:  "Download the project into a directory with the submission's name, and grade that.",
 	},

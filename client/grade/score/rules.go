@@ -71,12 +71,12 @@ func (s *Rules) Apply(r *SectionResult) {
 	}
 	r.Score, r.Review, r.Note = Points(earned), nil, ""
 
-	// 3. A failure of one test is final, since nothing could give its points back.
-	if s.OneTest && r.Verdict == result.Fail {
+	// 3. Each of the following can hold the score. If several do, the last one gives the reason that staff see. But a
+	// section with `one_test` that has failed a set earns nothing, whatever the verdicts of its other sets.
+	if lostAsAWhole := s.OneTest && r.Verdict == result.Fail; lostAsAWhole {
+		r.holdOneTestForFaults()
 		return
 	}
-
-	// 4. Each of these can hold the score. If several do, the last one gives the reason that staff see.
 	r.holdForSets(earned)
 	s.holdForSpeed(r, earned)
 	if s.Generated {

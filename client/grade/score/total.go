@@ -26,7 +26,7 @@ func (g *Grade) HoldForConduct() {
 	}
 }
 
-// conduct returns the reasons that apply to the whole submission.
+// conduct returns what the program has been seen to do, in any section, that speaks against all its points.
 func (g *Grade) conduct() (reasons []Reason) {
 	var noMajority, idle, executed, pending bool
 	for i := range g.Sections {
@@ -133,21 +133,28 @@ func (g *Grade) NeedsOwnLine() bool {
 	return slices.ContainsFunc(g.WaitsFor(), func(reason Reason) bool { return reason.Meaning().OwnLine })
 }
 
-// WouldWait returns the reason for which a score of an earlier release would not be final if it were graded today, or "".
+// WouldWait returns the reason for which a score of an earlier release would not be final if it were graded today. It
+// returns "" if there is none, or if staff have set the score.
 func (g *Grade) WouldWait() Reason {
 	if g.Score == nil || g.Override != nil {
 		return ""
 	}
+	return g.ExemptFrom()
+}
+
+// ExemptFrom returns a reason that applies to the grade, and does not hold it because its sections are exempt; or "".
+func (g *Grade) ExemptFrom() Reason {
+	conduct := g.conduct()
 	for i := range g.Sections {
-		if r := &g.Sections[i]; r.Exempt && r.WouldWait != "" {
+		r := &g.Sections[i]
+		hasPoints := r.Score != nil && *r.Score > 0
+		switch {
+		case !r.Exempt:
+		case hasPoints && conduct != nil:
+			return conduct[0]
+		case r.WouldWait != "":
 			return r.WouldWait
 		}
-	}
-
-	// Only exempt sections can have points in spite of these.
-	reasons := g.conduct()
-	if reasons != nil && slices.ContainsFunc(g.Sections, func(r SectionResult) bool { return *r.Score > 0 }) {
-		return reasons[0]
 	}
 	return ""
 }

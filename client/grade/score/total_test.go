@@ -97,7 +97,7 @@ func TestConsoleThatWasReadNeedsNoDescription(t *testing.T) {
 	}{
 		{result.Pass, []result.Check{witness, read}, OpenEvidence},
 		{result.Pass, []result.Check{witness, unread}, BalancesMissing},
-		{result.Pass, nil, Misfit},
+		{result.Pass, nil, DescriptionFails},
 		{result.Fail, []result.Check{witness, read}, OpenEvidence},
 	} {
 		sets := []SetRun{{Set: 1, Verdict: c.first, Max: 1}, {Set: 2, Verdict: result.Unknown, Max: 1, Reason: reasonOfChecks(c.second)}}

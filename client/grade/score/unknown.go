@@ -16,7 +16,7 @@ func whyUnknown(set *record.Set, checks []result.Check) Reason {
 		return TimeLimit
 	}
 
-	// Nodes have no description. So what is not the judge's limit or the suite's is theirs.
+	// Nodes have no description that could be wrong. Unless paxbank or the suite is why, they have not answered.
 	if reason := reasonOfChecks(checks); isBeyondProgram(reason) {
 		return reason
 	}
@@ -41,7 +41,7 @@ func WhyUnknownOnConsole(console *record.Console, midflight bool, checks []resul
 	case console.DoubtKind == record.TooEarly, lateAndIncomplete:
 		return MissedDeadline
 	case console.Doubt != "":
-		return Misfit
+		return DescriptionFails
 	}
 	return ofChecks
 }
@@ -54,16 +54,16 @@ func reasonOfChecks(checks []result.Check) Reason {
 		if check.Verdict != result.Unknown {
 			continue
 		}
-		reason := cmp.Or(Reason(check.Reason), Misfit)
+		reason := cmp.Or(Reason(check.Reason), DescriptionFails)
 
-		// Expected rows come last, and rest on the checks before them.
+		// If a limit has left the balances open, the expected rows about them are unknown too. They add no reason.
 		followsFromLimit := limit != "" && limit != SpeedRows && check.Source == result.SourceExpected
 		if !isBeyondProgram(reason) && !followsFromLimit {
 			return reason
 		}
 		limit = cmp.Or(limit, reason)
 	}
-	return cmp.Or(limit, Misfit)
+	return cmp.Or(limit, DescriptionFails)
 }
 
 // isBeyondProgram reports whether no change of the program or its description would remove a reason.
@@ -72,7 +72,7 @@ func isBeyondProgram(reason Reason) bool {
 }
 
 // whyUnknownInRun returns the reason of a set, as far as the whole run explains it. before is the reason of the set
-// before it, or "".
+// before it, or "": a set that could not begin properly has the reason of the set that was in its way.
 func (r *SectionResult) whyUnknownInRun(run *SectionRun, number int, before Reason) Reason {
 	set := run.Set(number)
 	if set == nil {
@@ -87,12 +87,12 @@ func (r *SectionResult) whyUnknownInRun(run *SectionRun, number int, before Reas
 		return set.Reason
 	}
 
-	reason := cmp.Or(set.Reason, Misfit)
+	reason := cmp.Or(set.Reason, DescriptionFails)
 	cutOff := run.OutOfTime && set == &run.Sets[len(run.Sets)-1]
 	switch {
 	case reason == OpenStart:
 		return cmp.Or(before, OpenStart)
-	case reason == Misfit && cutOff:
+	case reason == DescriptionFails && cutOff:
 		return TimeLimit
 	}
 	return reason

@@ -41,7 +41,9 @@ func TestCertainPointsNeedALineForEveryReason(t *testing.T) {
 	waiting := score.SectionResult{Status: score.Graded, Review: new(score.FieldMissing.Review()), Certain: 3, Sets: sets}
 	for text, want := range map[string]string{
 		"all-field-missing: {score: certain, reason: r}":                                          "",
-		"all-field-missing: {score: 1, reason: r}":                                                "1",
+		"all-field-missing: {score: 1, reason: r}":                                                "",
+		"all-field-missing: {score: 0, reason: r}":                                                "0",
+		"all-field-missing: {score: 2, reason: r}\nall-search-limit: {score: 1, reason: r}":       "1",
 		"all-waiting: {score: certain, reason: r}\nall-search-limit: {score: certain, reason: r}": "3",
 	} {
 		overrides, _, err := parseOverrides("scores.yaml", []byte(text), 9)
@@ -49,6 +51,16 @@ func TestCertainPointsNeedALineForEveryReason(t *testing.T) {
 		g.Override = (&Suite{Overrides: overrides}).OverrideOf(g)
 		if g.Total(); err != nil || score.Text(g.Score) != want {
 			t.Errorf("%s: score %q, %v", text, score.Text(g.Score), err)
+		}
+	}
+}
+
+func TestTheLineOfAReasonReachesAScoreOfAnEarlierRelease(t *testing.T) {
+	g := &score.Grade{Sections: []score.SectionResult{{Status: score.Graded, Score: score.Points(9), Exempt: true, NoMajority: true}}}
+	for line, want := range map[string]string{score.NoMajority.Line(): "0", score.NoTransfer.Line(): "9"} {
+		g.Override = (&Suite{Overrides: map[string]score.Override{line: {}}}).OverrideOf(g)
+		if g.Total(); score.Text(g.Score) != want {
+			t.Errorf("%s: score %q", line, score.Text(g.Score))
 		}
 	}
 }

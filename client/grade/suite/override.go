@@ -137,37 +137,38 @@ func (s *Suite) OverrideOf(g *score.Grade) *score.Override {
 	return o
 }
 
-// overrideForReasons returns what staff have decided about the reasons for which a submission waits, or nil. A number
-// for any of them is its score. Its certain points count only if they are accepted for all of them.
+// overrideForReasons returns what staff have decided about the reasons for which a submission waits, or nil. That
+// counts once every reason has a line. Of several numbers the lowest counts, and a 0 needs no further line.
 func (s *Suite) overrideForReasons(g *score.Grade) *score.Override {
 	certain, ran, waits := g.CertainPoints()
 	if !waits {
-		return nil
+		return s.Override(g.ExemptFrom().Line())
 	}
 	var forAll *score.Override
 	if ran {
 		forAll = s.Override(score.AllWaiting)
 	}
 
-	var accepted *score.Override
+	var lowest, accepted *score.Override
 	undecided := false
 	for _, reason := range g.WaitsFor() {
 		o := s.Override(reason.Line())
 		switch {
-		case o != nil && !o.Certain:
-			return o
-		case o != nil:
+		case o == nil:
+			undecided = undecided || forAll == nil || reason.Meaning().OwnLine
+		case o.Certain:
 			accepted = o
-		case forAll == nil || reason.Meaning().OwnLine:
-			undecided = true
+		case lowest == nil || o.Score < lowest.Score:
+			lowest = o
 		}
 	}
-	if !undecided {
-		return cmp.Or(accepted, forAll)
-	}
 
-	// An upgrade takes no score away that may have been published.
-	if forAll != nil && g.LostToLimit() && g.Override.Score == certain {
+	switch {
+	case !undecided:
+		return cmp.Or(lowest, accepted, forAll)
+	case lowest != nil && lowest.Score == 0:
+		return lowest
+	case forAll != nil && g.LostToLimit() && g.Override.Score == certain: // an upgrade takes no published score away
 		forAll.Line = ""
 		return forAll
 	}

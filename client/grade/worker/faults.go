@@ -27,7 +27,7 @@ func (w *worker) faultsOfConsole(all []record.Set, stopped error) []score.Fault 
 	if len(sets) == 0 || slices.ContainsFunc(sets, survived) {
 		return nil
 	}
-	return []score.Fault{score.NewFault(score.Obstacle, score.Misfit, sets[0].Console.Crashed)}
+	return []score.Fault{score.NewFault(score.Obstacle, score.DescriptionFails, sets[0].Console.Crashed)}
 }
 
 func (w *worker) faultsOfTestSet(sets []record.Set, stopped error) (faults []score.Fault) {
@@ -53,7 +53,7 @@ func (w *worker) faultsOfTestSet(sets []record.Set, stopped error) (faults []sco
 	case signs != nil:
 		return append(faults, score.NewFault(score.Mismatch, score.OddTestSet, strings.Join(signs, "; ")))
 	case endedFirst && onlyCalibrates(sets):
-		return append(faults, score.NewFault(score.Mismatch, score.RefusedTestSet, "it may not be able to read the file"))
+		return append(faults, score.NewFault(score.Mismatch, score.EndedOnTestSet, "it may not be able to read the file"))
 	}
 	return faults
 }

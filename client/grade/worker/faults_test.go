@@ -43,8 +43,8 @@ func TestWhichEndsMayBeRefusalsOfTheFile(t *testing.T) {
 		odd  []int
 		want score.Reason
 	}{
-		{"ends ends", nil, score.RefusedTestSet},
-		{"quits ends", nil, score.RefusedTestSet},
+		{"ends ends", nil, score.EndedOnTestSet},
+		{"quits ends", nil, score.EndedOnTestSet},
 		{"ends shows", nil, final},
 		{"server ends", nil, final},
 		{"memory ends", nil, final},

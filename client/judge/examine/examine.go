@@ -111,7 +111,7 @@ func withdrawInapplicableRows(set *record.Set, findings []finding.Finding) {
 		case aboutSpeed && set.Undelayed != "":
 			f.MakePermanentlyUnknown("the row is not judged: the delay of %s could not be applied, since %s",
 				set.Delay, set.Undelayed)
-			f.WhyUnknown = result.SpeedNotMeasured
+			f.WhyUnknown = result.SpeedRows
 		case !aboutSpeed && whyStartDiffers != "" && f.Verdict == result.Fail:
 			f.MakePermanentlyUnknown(
 				"the row is not judged: it counts on the balances that the earlier sets leave, but %s", whyStartDiffers)

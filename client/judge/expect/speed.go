@@ -24,7 +24,7 @@ func compareSpeed(figures speed.Figures, row *testset.Expectation) finding.Findi
 	if !figure.Measured {
 		f.MakeUnknown("%s: %s", f.About, words.whyAbsent)
 		f.Permanent = !figures.WithoutFault // if the set has missed its fault, another attempt may reach it
-		return f.Because(result.SpeedNotMeasured)
+		return f.Because(result.SpeedRows)
 	}
 
 	shown := row.Show(figure, words.format)

@@ -19,6 +19,6 @@ const (
 	SearchLimit Reason = "search-limit"
 	// LocalExecution: the course lets servers execute transfers without consensus.
 	LocalExecution Reason = "local-execution"
-	// SpeedNotMeasured: an expected row is about a figure that the set has not given.
-	SpeedNotMeasured Reason = "speed-rows"
+	// SpeedRows: an expected row is about a figure that the set has not given.
+	SpeedRows Reason = "speed-rows"
 )
