@@ -37,7 +37,7 @@ type worker struct {
 // isReadyFor reports whether the worker can take the set at a position without a restart. Its nodes must be running,
 // have the topology of that set, and have nothing left of the last set.
 func (w *worker) isReadyFor(position int) bool {
-	return w.nodes.hasBankFor(position) && !w.nodes.bank.hasLeftovers
+	return w.nodes.hasBankFor(position) && !w.nodes.bank.hasLeftoversFor(&w.nodes.plan.Sets[position])
 }
 
 // workerPool has all workers of a run. Only the goroutine of the main loop may call its methods.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/input/plan"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/nodes/session"
@@ -75,6 +76,14 @@ type nodeProcesses interface {
 
 // startedByPaxbank reports whether paxbank has started the nodes, rather than attached to running ones.
 func (b *bank) startedByPaxbank() bool { return b.processes != nil }
+
+// hasLeftoversFor reports whether a set might fail for what the last one has left. A set may rightly end with locks,
+// and nothing shows whether the reset has released them. Another attempt of the same set needs these processes, though.
+func (b *bank) hasLeftoversFor(next *plan.Set) bool {
+	endedWithLocks := slices.ContainsFunc(b.lastSet.Nodes, func(n record.Node) bool { return n.Locks > 0 || n.Prepared > 0 })
+	mayKeepLocks := endedWithLocks && next.Number != b.lastSet.Set.Number
+	return b.hasLeftovers || mayKeepLocks
+}
 
 // noteConditionAfter takes the record of the set that the bank has just executed. Only nodes that paxbank has started
 // count as damaged.

@@ -10,7 +10,7 @@ import (
 
 // prepareBank starts nodes for the set at a position, unless the running nodes can take it.
 func (s *nodeSource) prepareBank(ctx context.Context, position int) error {
-	if s.hasBankFor(position) && !s.mustReplaceProcesses() {
+	if s.hasBankFor(position) && !s.mustReplaceProcesses(position) {
 		return nil
 	}
 
@@ -25,10 +25,10 @@ func (s *nodeSource) hasBankFor(position int) bool {
 
 // mustReplaceProcesses reports whether the last set has left the running nodes unusable or with leftovers, and
 // paxbank can replace them. It can only if it has started them, and balances do not carry over between sets.
-func (s *nodeSource) mustReplaceProcesses() bool {
+func (s *nodeSource) mustReplaceProcesses(position int) bool {
 	replaceable := s.bank.startedByPaxbank() && !s.plan.KeepState
 	lastSetBrokeDown := s.failures > 0
-	impaired := lastSetBrokeDown || s.bank.hasLeftovers
+	impaired := lastSetBrokeDown || s.bank.hasLeftoversFor(&s.plan.Sets[position])
 	return replaceable && impaired
 }
 

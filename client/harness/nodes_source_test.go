@@ -8,6 +8,7 @@ import (
 	"paxbank/client/input/setting"
 	"paxbank/client/judge/result"
 	"paxbank/client/nodes/launch"
+	"paxbank/client/record"
 	"paxbank/internal/testenv"
 )
 
@@ -51,8 +52,18 @@ func TestNodesWithABacklogAreReplaced(t *testing.T) {
 	} {
 		p := &plan.Plan{KeepState: c.kept, Sets: []plan.Set{{}}}
 		w := worker{nodes: &nodeSource{plan: p, bank: &c.bank}}
-		if w.nodes.mustReplaceProcesses() != c.replaced || w.isReadyFor(0) == c.bank.hasLeftovers {
-			t.Errorf("%s: replaced %t, used ahead %t", name, w.nodes.mustReplaceProcesses(), w.isReadyFor(0))
+		if w.nodes.mustReplaceProcesses(0) != c.replaced || w.isReadyFor(0) == c.bank.hasLeftovers {
+			t.Errorf("%s: replaced %t, used ahead %t", name, w.nodes.mustReplaceProcesses(0), w.isReadyFor(0))
 		}
+	}
+}
+
+func TestOnlyAnotherSetAvoidsTheProcessesThatEndedWithLocks(t *testing.T) {
+	p := &plan.Plan{Sets: make([]plan.Set, 2)}
+	p.Sets[0].Number, p.Sets[1].Number = 1, 2
+	last := record.Set{Set: p.Sets[0].Set, Nodes: []record.Node{{Locks: 1}}}
+	s := nodeSource{plan: p, bank: &bank{processes: &scriptedNodes{}, lastSet: last}}
+	if s.mustReplaceProcesses(0) || !s.mustReplaceProcesses(1) {
+		t.Errorf("replaced for the same set: %t, for the next: %t", s.mustReplaceProcesses(0), s.mustReplaceProcesses(1))
 	}
 }

@@ -152,11 +152,14 @@ func (r *scriptedRun) count(what string) int {
 
 // callRun calls Run, and describes how it ended.
 func (r *scriptedRun) callRun(t *testing.T) (result string) {
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
+	ctx, cancel := context.WithCancelCause(t.Context())
+	defer cancel(nil)
 	interrupt := func() {
 		r.log("user", "interrupts")
-		cancel()
+		if r.script.has("options", "named limit") {
+			cancel(TimeLimit("the time limit of the run"))
+		}
+		cancel(nil)
 	}
 	if at := r.script.duration("interrupt at"); at > 0 {
 		timer := time.AfterFunc(at+time.Nanosecond, interrupt)
@@ -202,9 +205,6 @@ func (r *scriptedRun) options(t *testing.T, interrupt func()) Options {
 		o.Before = func(_ context.Context, set *plan.Set) Answer {
 			return answers[r.script.nth(fmt.Sprint("before set ", set.Number), 1, "")]
 		}
-	}
-	if has("named limit") {
-		o.LimitName = "the time limit of the run"
 	}
 	if has("set limit") {
 		o.SetLimit = func(*plan.Set) time.Duration { return 2 * time.Second }

@@ -303,6 +303,15 @@ export const bugs = {
     about: 'nobody checks whether the sender can pay',
     plant: () => override(Bank, 'canPay', () => true),
   },
+  'reset-crashes': {
+    about: 'a node that has run a set crashes in Reset',
+    plant: () =>
+      override(State, 'reset', async function (reset, request) {
+        if (!this.replica) return reset(request);
+        console.error(new TypeError('the journal is not open'));
+        process.exit(1);
+      }),
+  },
   'wrong-epoch-kept': {
     about: 'Reset begins an epoch with the balances of the last one',
     plant: () =>

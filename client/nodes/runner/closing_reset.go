@@ -1,14 +1,18 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"google.golang.org/grpc/codes"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/nodes/progress"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/record"
 	"paxbank/client/support/lists"
 )
@@ -32,14 +36,33 @@ func (r *Runner) closeWithReset(ctx context.Context, set *record.Set) {
 		return
 	}
 
+	if r.explainByCrash(ctx, set) {
+		return
+	}
+
 	// A right bank on a busy machine may give no answer, but it gives no error.
 	if failedWith(err, codes.DeadlineExceeded) || failedWith(err, codes.Unavailable) {
 		text := "the nodes could not be reset after the set: " + err.Error()
 		set.Problems = append(set.Problems, record.Problem{Kind: record.NotReset, Text: text})
 		return
 	}
-	refusal := outcome.Violation{Node: "a node", Call: "Reset", Field: "status", Rule: outcome.RuleReset, Count: 1, Got: err.Error()}
+	refusal := outcome.Violation{Node: "the bank", Call: "Reset", Field: "status", Rule: outcome.RuleReset, Count: 1, Got: err.Error()}
 	set.Violations = append(set.Violations, refusal)
+}
+
+// exitDelay is how much later than the break of its connections the end of a process may be known.
+const exitDelay = time.Second
+
+// explainByCrash adds to the record of a set what the nodes have printed in a reset that failed, and whose processes
+// have ended in it. It reports whether any has.
+func (r *Runner) explainByCrash(ctx context.Context, set *record.Set) bool {
+	run := r.newSetRun(set)
+	readiness.Until(ctx, progress.Limits{WithoutProgress: exitDelay, Total: exitDelay}, func(context.Context) (bool, string) {
+		run.exits.recordCrashes()
+		return len(set.Crashed) > 0, "the end of a process"
+	})
+	set.Exception = cmp.Or(set.Exception, run.stuckChecker.quoteFirstError(r.nodes.ids))
+	return len(set.Crashed) > 0
 }
 
 // StartOver gives up the kept balances, so that the same processes can run the sets again from the first. last is the

@@ -8,6 +8,7 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/nodes/session"
 	"paxbank/client/record"
+	"paxbank/client/support/textfmt"
 )
 
 // resolver learns the outcome of a transfer that has timed out. There are two ways:
@@ -44,7 +45,7 @@ func (r *resolver) resolve(ctx context.Context, unknown *unknownCall, call *reco
 		call.Outcome = answer.Outcome
 		call.Resolved = true
 		call.ResolvedAt = r.record.clock.now()
-		call.Message += "; resolved later"
+		call.Message = textfmt.Remarks(call.Message, "resolved later")
 	}
 	return true
 }
