@@ -127,7 +127,10 @@ class Site {
     const keep = (r: Reply) => {
       const i = sets.findIndex(s => s.number === r.played?.number);
       if (i >= 0) sets[i] = r.played!;
-      if (r.trace) this.traces.set(r.played!.number, r.trace);
+      if (r.trace) {
+        this.traces.set(r.played!.number, r.trace);
+        this.dropUnknownNodes(String(r.played!.number), r.trace.clusters.flatMap(c => c.nodes));
+      }
       return r.trace;
     };
     keep(reply);
@@ -143,6 +146,11 @@ class Site {
       this.app.judged();
     }
     document.documentElement.dataset['judged'] = String(run);
+  }
+
+  /** An address may name a node that the bank lacks. Such a fault is not played, so it is not shown. */
+  private dropUnknownNodes(set: string, nodes: string[]): void {
+    this.state.faults[set] = this.faultsOf(set).filter(f => nodes.includes(f.node));
   }
 
   /** Fails a node, or brings it back, and shows what happens then. */

@@ -211,6 +211,18 @@ test('the fault of another set outlasts a reload', () => visit(wide, `${middle}&
   assert.match(await text(page, '#faults'), /n1 fails 6\.00 ms into line 2/);
 }));
 
+test('a fault of a node that does not exist is left out', () => visit(wide, `${middle}&fail=n12@100,n1@6000`, async page => {
+  await page.waitForSelector('html[data-judged]');
+  assert.equal(await fault(page).count(), 1);
+  assert.match(await text(page, '#faults'), /^n1 fails/);
+}));
+
+test('a command that was sent several times is drawn at the node that answered', () => visit(wide, '#file=course&set=16&line=503', async page => {
+  const row = line => page.locator('.row', {has: page.locator('.number', {hasText: new RegExp(`^${line}$`)})});
+  const asked = line => row(line).locator('circle[r="4"]').last().getAttribute('cx');
+  assert.equal(await asked(499), await asked(500));
+}));
+
 test('the story of a planted bug is told only at its example', () => visit(wide, '', async page => {
   await page.locator('#bug').selectOption('abort-does-not-undo');
   await verdict(page, 2, 'fail');

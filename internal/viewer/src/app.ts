@@ -6,7 +6,7 @@ import {keepingFocus} from './focus';
 import {between, fold, type Fold} from './fold';
 import {layout, narrow, type Layout} from './layout';
 import {isStep} from './holds';
-import {isFault, isWarmUp, Model, type Story} from './model';
+import {headingOf, isFault, isWarmUp, Model, type Story} from './model';
 import {balances, panel, verdict} from './panel';
 import {Scale} from './scale';
 import {tell, type Sentence} from './tell';
@@ -343,7 +343,7 @@ ${d.background}<g fill="none" mask="url(#past)">${d.ink}</g>${d.text}<g class="h
       picture = closedRow(m, this.l, i, height, finding);
     }
     row.innerHTML = `<svg class="lanes" width="${this.l.width}" height="${height}" aria-hidden="true">${picture}</svg>
-<button type="button" class="line" aria-expanded="${!!o}"><span class="number">${c.line}</span> <span class="text">${esc(c.text)}</span> <span class="outcome" style="color:${tone(c, finding)}">${this.outcome(i, finding)}</span></button>${o ? this.sentences(o) : ''}`;
+<button type="button" class="line" aria-expanded="${!!o}"><span class="number">${c.line}</span> <span class="text" title="${esc(c.text)}">${esc(headingOf(c))}</span> <span class="outcome" style="color:${tone(c, finding)}">${this.outcome(i, finding)}</span></button>${o ? this.sentences(o) : ''}`;
     return row;
   }
 

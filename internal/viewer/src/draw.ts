@@ -162,7 +162,9 @@ export function closedRow(model: Model, l: Layout, i: number, height: number, fi
     if (m.what === 'live' && !m.on && model.trace.commands.findIndex(d => !isFault(d) && d.start <= m.t && m.t <= d.end) === i) s += cross(l.x.get(m.node)!, mid + 9, 'var(--A)');
   }
   const events = model.eventsOf(i), request = events.findLast(e => e.kind === 'send' && !e.node && !e.lost && e.message !== 'resolve');
-  const asked = request?.to ?? c.node, x1 = asked ? l.x.get(asked) : undefined;
+  // A command that waits is sent to other nodes too, so the last request need not be the one that was answered.
+  const answered = c.outcome !== undefined && !['unknown', 'unavailable'].includes(c.outcome);
+  const asked = (answered ? c.answerer ?? c.node : undefined) ?? request?.to ?? c.node, x1 = asked ? l.x.get(asked) : undefined;
   if (x1 === undefined) return s;
   s += arrow(l.client, mid - 9, x1, mid - 8, colour, 1.6, {keep: [0, 7]});
   const done = c.outcome === 'committed', changes = new Map<string, string[]>();
@@ -392,7 +394,7 @@ function driverOnly(model: Model, l: Layout, i: number, at: (t: number) => numbe
 
 /** A step that never came: a dashed chip. */
 function absent(l: Layout, m: Missing, y: number): string {
-  const p = l.panels[m.cluster]!, title = m.phase ? `missing: ${m.phase === 'C' ? 'commit' : 'abort'}` : 'missing', width = Math.min(Math.max(150, m.text.length * 6.4 + 20), l.small ? 190 : 260);
+  const p = l.panels[m.cluster]!, title = m.phase ? `missing: ${m.phase === 'C' ? 'commit' : 'abort'}` : 'did not happen', width = Math.min(Math.max(150, m.text.length * 6.4 + 20), l.small ? 190 : 260);
   const x = Math.max(l.client + 8, Math.min(p.x + p.width / 2 - width / 2, l.width - width - 4));
   return `<g class="absent"><rect x="${x}" y="${y - 18}" width="${width}" height="38" rx="7" fill="var(--bad)" stroke="var(--A)" stroke-width="1.6" stroke-dasharray="5 4"/>` +
     `<text x="${x + width / 2}" y="${y - 3}" text-anchor="middle" font-size="12" font-weight="650" style="fill:var(--A)">${esc(title)}</text>` +

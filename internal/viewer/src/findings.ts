@@ -54,7 +54,7 @@ export function missing(model: Model, i: number, set: SetInfo, wanted?: string):
   };
   const causes = (set.causes ?? []).filter(k => k.line === c.line);
   const named = [...causes.flatMap(k => steps[k.name ?? ''] ?? []).map(step), ...causes.filter(k => k.name === 'lock-not-released').flatMap(k => k.items?.slice(0, 1) ?? [])
-    .map(item => ({cluster: model.clusterOf(item), phase: '', text: `${model.itemName(item)} is unlocked`}))].filter(m => m.cluster >= 0);
+    .map(item => ({cluster: model.clusterOf(item), phase: '', text: `unlocking ${model.itemName(item)}`}))].filter(m => m.cluster >= 0);
   if (named.length > 0) return named;
   // Else the logs show it: prepared, and never decided.
   const seen = phasesOf(model, i), {live} = model.at(model.trace.end);

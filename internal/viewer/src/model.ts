@@ -252,3 +252,6 @@ function fold(all: readonly TraceEvent[]): {events: TraceEvent[]; repeated: Repe
   }
   return {events: all.filter(e => !left.has(e)), repeated};
 }
+
+/** A command without the options of Start, which would run into the picture. Its story tells them. */
+export const headingOf = (c: Command): string => /^Start(\([^)]*\))/.exec(c.text)?.[1] ?? c.text;

@@ -120,10 +120,11 @@ export function tell(model: Model, i: number, story: Story, gone: readonly Missi
 
 function request(model: Model, c: Command, node: string | undefined, tries: number): string {
   if (tries > 0) return `The client tries ${node}.`;
-  const whom = node ? node : 'the bank';
-  if (c.kind === 'read') return `The client asks ${whom} for the balance of ${model.itemName(c.item ?? 0)}.`;
+  const whom = node ? node : 'the bank', within = / within (\S+)/.exec(c.text)?.[1];
+  const deadline = within ? `, with a deadline of ${within.replace(/(?<=\d)(?=[a-zµ]+$)/, ' ')}` : '';
+  if (c.kind === 'read') return `The client asks ${whom} for the balance of ${model.itemName(c.item ?? 0)}${deadline}.`;
   if (c.kind === 'move') return `The client asks ${whom} to move item ${model.itemName(c.item ?? 0)} to ${c.cluster}.`;
-  return `The client asks ${whom} to move ${c.amount} from ${model.itemName(c.from ?? 0)} to ${model.itemName(c.to ?? 0)}.`;
+  return `The client asks ${whom} to move ${c.amount} from ${model.itemName(c.from ?? 0)} to ${model.itemName(c.to ?? 0)}${deadline}.`;
 }
 
 function ending(model: Model, c: Command, gone: readonly Missing[], wrong: boolean): string {
