@@ -1,33 +1,31 @@
 package worker
 
 import (
-	"io"
 	"maps"
-	"os"
-	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"paxbank/client/console/transcript"
 	"paxbank/client/record"
-	"paxbank/client/support/escape"
 	"paxbank/client/support/sandbox"
 	"paxbank/client/support/textfmt"
 )
 
-// endOfLog is how much of a node's log is searched for its last error, in bytes.
-const endOfLog = 4 << 10
+// exitStatus matches what stands before the last words of a node.
+var exitStatus = regexp.MustCompile(`^(exit status \w+): `)
 
 // ending returns End.Ending for the sets of a run.
-func (w *worker) ending(sets []record.Set) string {
+func ending(sets []record.Set) string {
 	for _, set := range sets {
 		if c := set.Console; c != nil && brokeOff(c) {
 			return c.Exit + "\n" + c.End
 		}
 		for _, id := range textfmt.SortedKeys(set.Crashed) {
 			if how := set.Crashed[id]; endedByItself(how) {
-				return how + "\n" + w.endOfLog(id)
+				// how has the node's last words. Its log may go on with what it printed after it was started again.
+				return exitStatus.ReplaceAllString(how, "$1\n")
 			}
 		}
 	}
@@ -41,17 +39,6 @@ func brokeOff(c *record.Console) bool {
 
 // endedByItself reports whether a process has ended, and not at a limit.
 func endedByItself(how string) bool { return how != "" && !strings.HasPrefix(how, "killed: ") }
-
-func (w *worker) endOfLog(node string) string {
-	log, err := os.Open(filepath.Join(w.Dir, "nodes", node+".log"))
-	if err != nil {
-		return ""
-	}
-	defer log.Close()
-	_, _ = log.Seek(-endOfLog, io.SeekEnd) // a shorter one is read whole
-	text, _ := io.ReadAll(log)             // what is missing only makes the group less exact
-	return escape.Shown(string(text))
-}
 
 // wasKilled reports whether a process of a set was ended by a signal that may have come from outside.
 func wasKilled(set *record.Set) bool {

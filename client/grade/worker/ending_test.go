@@ -19,3 +19,10 @@ func TestWhichEndsMayComeFromOutside(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEndingHasOnlyTheLastWordsOfItsNode(t *testing.T) {
+	sets := []record.Set{{Crashed: map[string]string{"n2": "exit status 1: 2027/01/05 14:00:00 open config.json: no such file"}}}
+	if got := ending(sets); got != "exit status 1\n2027/01/05 14:00:00 open config.json: no such file" {
+		t.Errorf("%q", got)
+	}
+}

@@ -293,7 +293,7 @@ func (w *worker) runSets(ctx context.Context, e *End) error {
 	if err = errors.Join(err, w.keepLogs()); err != nil {
 		return err
 	}
-	e.Ending = cmp.Or(w.ending(res.Run.Sets), e.Ending)
+	e.Ending = cmp.Or(ending(res.Run.Sets), e.Ending)
 	if w.Only != 0 {
 		return nil
 	}

@@ -75,19 +75,18 @@ func describeExit(p process, path string, offset int64) string {
 	return reason
 }
 
-// lastWords returns what a log says after offset on why the program ended: its last panic or exception, or else its
-// last line. It is "" if there is none.
+// lastWords returns what a log says after offset on why the program ended: its last panic or exception, unless
+// another error follows, or else its last line. It is "" if there is none.
 func lastWords(path string, offset int64) string {
 	log := endOfLog(path, offset, crashBytes)
-	if _, complaint := lastComplaint(log); complaint != "" {
-		return complaint
-	}
-
 	last := ""
 	for line := range strings.Lines(log) {
 		if line = strings.TrimRight(line, " \t\r\n"); line != "" && !notOffered.MatchString(line) {
 			last = line
 		}
+	}
+	if _, complaint := lastComplaint(log); complaint != "" && !crashlog.Supersedes(last, complaint) {
+		return complaint
 	}
 	return quoted(last)
 }

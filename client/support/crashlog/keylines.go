@@ -76,3 +76,16 @@ func lastError(output string) (last string) {
 	}
 	return last
 }
+
+// fatal matches a complaint that ends a program. What follows it is its trace, or comes from a launcher.
+var fatal = regexp.MustCompile(`^(?:panic|fatal error|Exception in thread "main")`)
+
+// Supersedes reports whether the last line of an output is an error of its own, with which the program has ended after
+// it had survived an earlier complaint.
+func Supersedes(last, complaint string) bool {
+	inTrace := strings.TrimLeft(last, " \t") != last || strings.Contains(last, strings.TrimSuffix(complaint, "…"))
+	if inTrace || fatal.MatchString(complaint) || boilerplate.MatchString(last) {
+		return false
+	}
+	return goFatal.MatchString(last) || errorWords.MatchString(last)
+}

@@ -37,3 +37,22 @@ func TestLastIsTheMessageWithoutItsTime(t *testing.T) {
 		}
 	}
 }
+
+func TestALaterErrorSupersedesAComplaintThatWasSurvived(t *testing.T) {
+	for _, c := range []struct {
+		last, complaint string
+		want            bool
+	}{
+		{"2027/01/05 14:00:00 bad flag", "TimeoutError: n2", true},
+		{"cannot open config.json", "TimeoutError: n2", true},
+		{"KeyError: 7", "KeyError: 7", false},
+		{"shutting down", "KeyError: 7", false},
+		{"\tat bank.Node.fail(Node.java:42)", "java.lang.IllegalStateException: x", false},
+		{"created by main.failNode", "panic: no leader", false},
+		{"make: *** [run] Error 1", "KeyError: 7", false},
+	} {
+		if Supersedes(c.last, c.complaint) != c.want {
+			t.Errorf("%+v", c)
+		}
+	}
+}
