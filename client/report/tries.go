@@ -85,7 +85,7 @@ func Tried(t *record.Try, and string) string {
 	case t.Reason != "":
 		text += " " + t.Reason + ", and " + and
 	case t.Overlapped:
-		text += " while other sets ran, and " + and
+		text += " while other sets ran, which may have slowed it, and " + and
 	default:
 		text += fmt.Sprintf(" on a busy machine (%s times slower than when idle), and %s", number(t.Contention), and)
 	}

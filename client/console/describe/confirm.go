@@ -65,9 +65,12 @@ type trials struct {
 
 // confirmInSight lets the person watch paxbank operate the program, until the description works or they skip it.
 func (g *guide) confirmInSight(ctx context.Context) error {
-	for _, difference := range operator.Rehearse(g.candidate().Console, g.Draft.Recording) {
-		g.say(g.Out, "[paxbank] paxbank will not do quite what you did: %s. The trial run shows whether that matters.",
-			escape.Text(difference))
+	differences := operator.Rehearse(g.candidate().Console, g.Draft.Recording)
+	if len(differences) > 0 {
+		g.say(g.Out, "[paxbank] The trial run shows whether it matters that paxbank types differently from you:")
+	}
+	for _, difference := range differences {
+		g.say(g.Out, "  - %s", escape.Text(difference))
 	}
 
 	t := &trials{guide: g}

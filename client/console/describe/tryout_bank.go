@@ -35,9 +35,10 @@ func bankOf(steps []step, nodes int, endpointsOf func(step int) supervisor.Endpo
 	case !supervisor.KnowsPorts:
 		b.Seen, b.Sight = count[server], fmt.Sprintf("%d servers run (this system shows no ports)", count[server])
 	case count[server] > 0:
-		b.Seen, b.Sight = up, fmt.Sprintf("%d of the servers can be reached", up)
+		b.Seen, b.Sight = up, fmt.Sprintf("%d of the %d servers can be reached", up, count[server])
 	case count[further] > 0 && own.Ports > 0: // a client may have a port for each of its accounts
-		b.Seen, b.Sight = all.Ports-own.Ports+all.Connected, portsListen(all.Ports-own.Ports)+" beside the client's"
+		b.Seen = all.Ports - own.Ports + all.Connected
+		b.Sight = fmt.Sprintf("%s (the client itself has %d of them)", portsListen(all.Ports), own.Ports)
 	default:
 		b.Seen, b.Sight = all.Ports+all.Connected, portsListen(all.Ports)
 	}

@@ -99,12 +99,12 @@ func TestWhatShowsThatServersHaveComeUp(t *testing.T) {
 	}{
 		"each listens":            {servers, []endpoints{port, port, port, {}}, endpoints{Ports: 3}, ""},
 		"each has a connection":   {servers, []endpoints{connection, connection, connection, port}, endpoints{Ports: 1, Connected: 3}, ""},
-		"two only run":            {servers, []endpoints{port, {}, {}, {Ports: 10}}, endpoints{Ports: 11}, "1 of the servers can be reached"},
+		"two only run":            {servers, []endpoints{port, {}, {}, {Ports: 10}}, endpoints{Ports: 11}, "1 of the 3 servers can be reached"},
 		"the client has them":     {client, []endpoints{{Ports: 3}}, endpoints{Ports: 3}, ""},
 		"the client has none":     {client, []endpoints{{}}, endpoints{}, "0 ports listen"},
 		"a script has left them":  {process, []endpoints{{}, {}}, endpoints{Ports: 1, Connected: 3}, ""},
 		"a process is one server": {process, []endpoints{port, connection}, endpoints{Ports: 1, Connected: 1}, "1 port listens"},
-		"ports of the accounts":   {process, []endpoints{port, {Ports: 10}}, endpoints{Ports: 11}, "1 port listens beside the client's"},
+		"ports of the accounts":   {process, []endpoints{port, {Ports: 10}}, endpoints{Ports: 11}, "11 ports listen (the client itself has 10 of them)"},
 	} {
 		console, _ := describe(t, c.description)
 		b := bankOf(stepsOf(console, bank), 3, func(step int) endpoints { return c.ofSteps[step] }, c.all)

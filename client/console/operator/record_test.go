@@ -135,7 +135,7 @@ func TestRecordingNotesALineThatWasNotAwaited(t *testing.T) {
 
 func TestHelpIsLearnedOnlyIfTheProgramWaitsForIt(t *testing.T) {
 	for input, want := range map[supervisor.Input]string{
-		supervisor.InputAwaited: "Learned answers",
+		supervisor.InputAwaited: "Learned to answer",
 		supervisor.InputIgnored: "not waiting for input",
 	} {
 		s, _ := withClient(t, input)

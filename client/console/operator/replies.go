@@ -22,7 +22,7 @@ func (r *router) reply(t *terminal, answer *transcript.Answer, places transcript
 	replied := t.replied // typing forgets it
 	if times := replied[pattern]; times > r.mostRepeats() {
 		return inField("answers", fmt.Errorf("a question keeps coming back, although paxbank has typed %s %d times; "+
-			"`answers` needs the line that leaves this question", told, times))
+			"in `answers`, replace that with what you would type to get past it, such as the menu's key for going on", told, times))
 	}
 
 	err := t.enter(r.fill(answer.Type, places))

@@ -115,7 +115,7 @@ func (r *Run) Rest(ctx context.Context, limit time.Duration, look Look) (settle.
 
 		if step.Stable && step.Outlook == settle.Provisional {
 			provisional = new(*r)
-			r.Progress(fmt.Sprintf("the balances must stay right, %s of %s", step.Waited.Round(time.Second), step.Needed))
+			r.Progress(fmt.Sprintf("the balances are right; watching that they stay so, %s of %s", step.Waited.Round(time.Second), step.Needed))
 		} else if step.Stable {
 			r.Progress(fmt.Sprintf("waiting for pending transfers, %s of %s", step.Waited.Round(time.Second), step.Needed))
 		}

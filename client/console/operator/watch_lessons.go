@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"paxbank/client/console/transcript"
+	"paxbank/client/support/lists"
 )
 
 // What a person does for a program that is stuck becomes a field of its description. The trial run goes on with that.
@@ -42,8 +43,9 @@ func (w *watcher) takeHelp(waiting *standstill, line string) error {
 	return cmp.Or(w.learnAnswer(transcript.Answer{Question: question, Type: described}), t.enter(line))
 }
 
-func (w *watcher) learn(f transcript.Field) error {
-	w.say("Learned %s", f.Text)
+// learn adds a field to the description, and says in words what that means.
+func (w *watcher) learn(meaning string, f transcript.Field) error {
+	w.say("Learned %s.", meaning)
 	return w.audience.Learn(f)
 }
 
@@ -53,7 +55,7 @@ func (w *watcher) learnAnswer(answer transcript.Answer) error {
 	for _, a := range w.options.Console.Answers {
 		pairs = append(pairs, Quoted(sourceOf(a.Question))+": "+Quoted(a.Type))
 	}
-	return w.learn(transcript.Field{Text: "answers: {" + strings.Join(pairs, ", ") + "}"})
+	return w.learn("to answer this question with "+shownKey(answer.Type), transcript.Field{Text: "answers: {" + strings.Join(pairs, ", ") + "}"})
 }
 
 // learnToType adds lines that answer no question to what is typed for a set, or else after the start.
@@ -61,12 +63,14 @@ func (w *watcher) learnToType(lines ...string) error {
 	c := w.options.Console
 	if !w.router.hasBegunSet() || c.SkipNext {
 		c.Load = slices.Concat(c.Load, lines)
-		return cmp.Or(w.learn(transcript.PatternsField("load", c.Load)), ErrChanged)
+		return cmp.Or(w.learn("what to type after the start: "+shownKeys(c.Load), transcript.PatternsField("load", c.Load)), ErrChanged)
 	}
 	next := slices.Concat(c.NextLines(), lines)
 	c.BeforeNext, c.Next = next[:len(next)-1], next[len(next)-1]
-	return w.learn(transcript.PatternsField("next", next))
+	return w.learn("what to type for each set: "+shownKeys(next), transcript.PatternsField("next", next))
 }
+
+func shownKeys(lines []string) string { return strings.Join(lists.Map(lines, shownKey), ", ") }
 
 // ErrChanged reports that a description has changed in a way that only a new start can test.
 var ErrChanged = errors.New("starting again")
@@ -89,7 +93,7 @@ func (w *watcher) learnReady(p *promptWait) error {
 	}
 	w.options.Console.Prompt = prompt
 	w.processes.client.setPrompt(prompt)
-	return w.learn(transcript.TextField("prompt", sourceOf(prompt)))
+	return w.learn("that the client waits for a command after this line", transcript.TextField("prompt", sourceOf(prompt)))
 }
 
 // waitEnded raises the deadline after a long wait that has ended by itself.
@@ -103,7 +107,8 @@ func (w *watcher) waitEnded(waiting *standstill) error {
 
 func (w *watcher) learnDeadline(needed time.Duration) error {
 	w.options.Console.Deadline = min(needed, time.Hour).Round(time.Second)
-	return w.learn(transcript.TextField("deadline", w.options.Console.Deadline.String()))
+	deadline := w.options.Console.Deadline.String()
+	return w.learn("to wait for up to "+deadline, transcript.TextField("deadline", deadline))
 }
 
 // multiLine begins every pattern of a description.

@@ -85,5 +85,9 @@ func (l *learner) typedFields(commands []*step) []Field {
 	if kinds["transfer"] == "" {
 		return nil
 	}
-	return []Field{guess("type", "{"+kinds["transfer"]+kinds["fail"]+kinds["recover"]+"}", "transfers were typed")}
+	why := "transfers were typed"
+	if kinds["fail"] != "" && kinds["recover"] == "" {
+		why += "; no command that recovers a node was recognised, so add it here as recover"
+	}
+	return []Field{guess("type", "{"+kinds["transfer"]+kinds["fail"]+kinds["recover"]+"}", why)}
 }

@@ -111,6 +111,7 @@ func (r consoleReader) enterCommand(position int) {
 	reply := outcome.Reply{Outcome: answer.Outcome, Value: answer.Value}
 	call := &record.Call{Command: r.console.Commands[position], Reply: reply, Start: at, End: at}
 	entered := r.ledger.enter(position, call)
+	entered.onConsole = true
 	if entered.command.Kind != testset.Transfer {
 		return
 	}

@@ -34,6 +34,8 @@ const cannotCommit = "a right bank does not commit it"
 
 // request is a transfer, a read or a move, with its answer.
 type request struct {
+	onConsole bool // its answer was read from what a console has printed
+
 	command *testset.Command
 	call    *record.Call
 	// position is the index in the set's commands, or notInSet.

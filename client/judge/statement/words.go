@@ -162,6 +162,9 @@ func onNodes(nodes []string) string {
 // applied)".
 func answerOf(r *request) string {
 	answer := "no clear answer"
+	if r.onConsole { // the program may have printed one in words that its description lacks
+		answer = "no answer that paxbank recognises"
+	}
 	if r.call.Outcome == outcome.Value {
 		answer = strconv.FormatInt(r.call.Value, 10)
 	} else if r.call.Outcome.Definite() {
