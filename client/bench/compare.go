@@ -19,6 +19,7 @@ import (
 	"paxbank/client/bench/workload"
 	"paxbank/client/input/course"
 	"paxbank/client/input/setting"
+	"paxbank/client/report"
 	"paxbank/client/support/textfmt"
 )
 
@@ -48,16 +49,18 @@ func (c *Command) Earlier() ([]*Result, error) {
 	return all, nil
 }
 
-// Compare prints the differences between two benchmarks, and writes the page of the second
-// one, which has the files in dir, with both. The exit code is that of some thresholds on the change.
+// Compare prints the differences between two benchmarks, and writes a page with both and
+// junit.xml to dir. The exit code is that of some thresholds on the change.
 func Compare(stdout io.Writer, dir string, before, now *Result, thresholds ...string) (exitCode int, err error) {
 	c := &comparison{before, now}
 	judged, err := c.checkStored(thresholds)
 	if err != nil {
 		return exitUsage, err
 	}
-	if err := writeFiles(dir, []file{{PageFile, func(w io.Writer) error { return now.page(w, before) }}}); err != nil {
-		return exitUsage, fmt.Errorf("%s: %w", dir, err)
+	junit := func(w io.Writer) error { return report.JUnitOf(w, "bench", thresholdTests("bench", judged)) }
+	page := func(w io.Writer) error { return now.page(w, before) }
+	if err := writeFiles(dir, []file{{junitFile, junit}, {PageFile, page}}); err != nil {
+		return exitInternal, fmt.Errorf("%s: %w", dir, err)
 	}
 
 	p := &printer{w: stdout}
@@ -75,6 +78,9 @@ func Compare(stdout io.Writer, dir string, before, now *Result, thresholds ...st
 
 // readResult reads the files that write has written to dir.
 func readResult(dir string) (*Result, error) {
+	if Unmeasured(dir) {
+		return nil, fmt.Errorf("--compare %s: this benchmark has measured nothing, and its %s says why", dir, junitFile)
+	}
 	r := &Result{}
 	data, err := os.ReadFile(filepath.Join(dir, "bench.json"))
 	if errors.Is(err, fs.ErrNotExist) {

@@ -122,8 +122,18 @@ func checkResult(ok *bool) string {
 	return checkFailed
 }
 
+const (
+	busyCaution = "machine busy"
+	idleAdvice  = ": measure again when it is idle"
+)
+
+// beside returns the cautions that may stand beside a verdict. A busy machine never causes a failure.
+func beside(verdict string, cautions []string) []string {
+	return slices.DeleteFunc(cautions, func(caution string) bool { return caution == busyCaution && verdict == Fail })
+}
+
 func busyRemark(inRuns string, percent float64) string {
-	return fmt.Sprintf("The machine was busy%s: other programs used up to %g %% of its processors. The figures are unreliable: measure again when it is idle.", inRuns, percent)
+	return fmt.Sprintf("The machine was busy%s: other programs used up to %g %% of its processors. The figures are unreliable%s.", inRuns, percent, idleAdvice)
 }
 
 // behindRuns counts the runs in which the bank did not keep up.
@@ -185,7 +195,7 @@ func (r *Result) cautions() (all []string) {
 		all = append(all, "run too short")
 	}
 	if runs, _ := r.busyRuns(); runs > 0 {
-		all = append(all, "machine busy")
+		all = append(all, busyCaution)
 	}
 	return all
 }
@@ -229,8 +239,7 @@ func inWords(text string) string {
 
 // cautionedVerdict returns the verdict, with what a reader of the figures has to know.
 func (r *Result) cautionedVerdict() string {
-	cautions := r.cautions()
-	return inWords(r.verdict()) + when(cautions != nil, " ("+strings.Join(cautions, ", ")+")")
+	return inWords(r.verdict()) + enclosed(" (", strings.Join(beside(r.verdict(), r.cautions()), ", "), ")")
 }
 
 // closing returns the verdict and the figures to report.

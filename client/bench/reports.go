@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -54,12 +57,21 @@ func writeSections(doc *report.Document, sections []section, remarks []string) {
 		doc.Heading(2, s.Title)
 		doc.Table(s.Header, s.Rows)
 		// A remark has one sentence or more in a paragraph. Only advice goes on in a line of flags.
-		for paragraph := range strings.Lines(strings.ReplaceAll(s.Remark, "\n--", " --")) {
-			doc.Text(paragraph)
-		}
+		writeFacts(doc, strings.Split(strings.ReplaceAll(s.Remark, "\n--", " --"), "\n"))
 	}
-	for _, text := range remarks {
-		doc.Text(text)
+	writeFacts(doc, remarks)
+}
+
+// advice matches a sentence that tells the user what to run next.
+var advice = regexp.MustCompile(`^(?:Raise|Lower|Try|Set|Add|Measure|To|For|That takes) `)
+
+// writeFacts writes paragraphs without their advice, which is of no use to the readers of a project report.
+func writeFacts(doc *report.Document, paragraphs []string) {
+	for _, text := range paragraphs {
+		sentences := strings.SplitAfter(strings.ReplaceAll(text, idleAdvice, ""), ". ")
+		if facts := strings.Join(slices.DeleteFunc(sentences, advice.MatchString), ""); facts != "" {
+			doc.Text(strings.TrimSpace(facts))
+		}
 	}
 }
 
@@ -67,9 +79,10 @@ func writeSections(doc *report.Document, sections []section, remarks []string) {
 func method(load string, bank setting.Description, results ...*Result) string {
 	s := &results[0].Settings
 	bank.Load = ""
+	unchecked := slices.ContainsFunc(results, func(r *Result) bool { return r.Verdict != Pass && r.MoneyOK == nil })
 	return "paxbank measured " + s.length() + when(s.WarmupSeconds > 0, fmt.Sprintf(" after a warm-up of %g s", s.WarmupSeconds)) +
 		" (" + load + ")" + when(toReport(results...) == &underLightLoad, ", then a light load of one operation at a time,") +
-		" on a fresh bank (" + bank.String() + "; machine: " + orUnknown(s.Host) + "), and checked the balances afterwards."
+		" on a fresh bank (" + bank.String() + "; machine: " + orUnknown(s.Host) + ")" + when(!unchecked, ", and checked the balances afterwards") + "."
 }
 
 // length says how much was measured, as in "the median of 6 runs of 10 s".
@@ -84,7 +97,10 @@ func (r *Result) junit(w io.Writer) error { return report.JUnitOf(w, "bench", r.
 func (s *sweep) junit(w io.Writer) error {
 	var tests []report.Test
 	for _, p := range s.Points {
-		tests = append(tests, p.Result.tests("bench "+s.name(p))...)
+		for _, t := range p.Result.tests("bench " + s.name(p)) {
+			t.Message = s.locateLogs(p, t.Message)
+			tests = append(tests, t)
+		}
 	}
 	if len(s.Points) < s.size() {
 		tests = append(tests, report.Test{Class: "bench", Name: "all values", Verdict: verdicts.Unknown, Message: "stopped" + s.afterVerdict()})
@@ -98,12 +114,30 @@ func (r *Result) tests(class string) []report.Test {
 	audited.Thresholds = nil
 	tests := []report.Test{{
 		Class: class, Name: "audit", Verdict: verdicts.Verdict(audited.verdict()),
-		Message: inWords(strings.Join(slices.Concat(r.Problems, audited.cautions()), "; ")),
+		Message: inWords(strings.Join(slices.Concat(r.Problems, beside(audited.verdict(), audited.cautions())), "; ")),
 	}}
+	return append(tests, thresholdTests(class, r.Thresholds)...)
+}
 
-	for _, t := range r.Thresholds {
-		message := thresholdWords[t.Verdict] + ", got " + t.gotText()
+func thresholdTests(class string, all []threshold) (tests []report.Test) {
+	for _, t := range all {
+		message := thresholdWords[t.Verdict] + when(t.busy, " because the machine was busy") + ", got " + t.gotText()
 		tests = append(tests, report.Test{Class: class, Name: "threshold " + t.Threshold, Verdict: verdicts.Verdict(t.Verdict), Message: message})
 	}
 	return tests
+}
+
+// StoreUnmeasured writes the junit.xml of a benchmark that has no result.
+func StoreUnmeasured(dir, why string) error {
+	tests := []report.Test{{Class: "bench", Name: "audit", Verdict: verdicts.Unknown, Message: why}}
+	return writeFiles(dir, []file{{junitFile, func(w io.Writer) error { return report.JUnitOf(w, "bench", tests) }}})
+}
+
+// Unmeasured reports whether a directory has no other result than that of StoreUnmeasured.
+func Unmeasured(dir string) bool {
+	has := func(name string) bool {
+		_, err := os.Stat(filepath.Join(dir, name))
+		return err == nil
+	}
+	return has(junitFile) && !slices.ContainsFunc([]string{"bench.json", "sweep.json", PageFile}, has)
 }

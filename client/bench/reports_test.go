@@ -3,6 +3,7 @@ package bench
 import (
 	"encoding/xml"
 	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +13,7 @@ import (
 	"paxbank/client/bench/workload"
 	"paxbank/client/input/testset"
 	"paxbank/client/nodes/launch"
+	"paxbank/internal/testenv"
 )
 
 func TestASweepOverTheWorkloadGivesTheFigureOfAReport(t *testing.T) {
@@ -91,5 +93,47 @@ func TestJUnitHasTheAuditAndEachThreshold(t *testing.T) {
 		if err != nil || got.Tests != 3 || got.Failures != c.failures || got.Errors != c.errors || c.result.exitCode() != c.code {
 			t.Errorf("exit code %d, want %+v (%v):\n%s", c.result.exitCode(), c, err, text)
 		}
+	}
+}
+
+func TestACrashIsNeitherBlamedOnTheMachineNorCalledChecked(t *testing.T) {
+	crash := &launch.CrashError{Node: "n1", Reason: "exit status 1"}
+	s := sweepOf(t, func(s *Settings) *Result {
+		if s.ReadPercent > 0 {
+			return resultOf(crashedRun(crash))
+		}
+		return busy(resultOf(answered(workload.Intra, 100, time.Millisecond)))
+	}, "read=0,50")
+
+	for _, text := range []string{written(t, s.print), written(t, s.markdown), written(t, s.junit)} {
+		if !strings.Contains(text, "see read-50/nodes/n1.log") || strings.Contains(text, "fail (machine busy") {
+			t.Error(text)
+		}
+	}
+	text := written(t, func(w io.Writer) error { return s.Points[1].Result.markdown(w, nil) })
+	if strings.Contains(text, "checked the balances") || !strings.Contains(text, "| not checked |") {
+		t.Error(text)
+	}
+}
+
+func TestAProjectReportHasNoAdvice(t *testing.T) {
+	r := busy(withLightLoad(50*time.Millisecond, time.Millisecond))
+	r.Runs[0].TooShort = true
+	for limit := range peakLimits {
+		r.Settings.PeakLimit = string(limit)
+		text := written(t, func(w io.Writer) error { return r.markdown(w, nil) })
+		hasAdvice := strings.Contains(text, " --") || strings.Contains(strings.ToLower(text), "measure again")
+		if hasAdvice || !strings.Contains(text, "The peak may be higher") {
+			t.Error(text)
+		}
+	}
+}
+
+func TestJUnitOfAComparisonSaysWhyAThresholdIsNotKnown(t *testing.T) {
+	dir := t.TempDir()
+	code, err := Compare(io.Discard, dir, sixRuns(1, 0.01), busy(sixRuns(0.5, 0.01)), "p50 <=+10%")
+	text := testenv.ReadFile(t, filepath.Join(dir, junitFile))
+	if code != exitUnknown || err != nil || !strings.Contains(text, "not known because the machine was busy, got +") {
+		t.Errorf("exit code %d (%v):\n%s", code, err, text)
 	}
 }

@@ -198,8 +198,8 @@ func (p *point) blameLoad(run *Run) {
 		return
 	}
 	p.plan.settings.LoweredFrom = p.overload.slots
-	fmt.Fprintf(p.env.Stderr, "%s operations in flight overloaded the bank, but %s did not.\n%s\n",
-		textfmt.Thousands(int64(p.overload.slots)), textfmt.Thousands(int64(p.plan.load.slots())), p.overload.what)
+	fmt.Fprintf(p.env.Stderr, "%s%s operations at once overloaded the bank.\n%s\nThe figures are for %s at once.\n",
+		p.origin, textfmt.Thousands(int64(p.overload.slots)), p.overload.what, textfmt.Thousands(int64(p.plan.load.slots())))
 }
 
 // peakLimits say why a bank may be faster than its figure.

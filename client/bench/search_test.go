@@ -48,7 +48,7 @@ func TestLoadIsLowered(t *testing.T) {
 			t.Errorf("%s: less load has not helped, and it says %q", name, said.String())
 		}
 		points[0].blameLoad(&Run{Verdict: Pass})
-		told := strings.Contains(said.String(), "operations in flight overloaded") && s.LoweredFrom > got
+		told := strings.Contains(said.String(), "operations at once overloaded") && s.LoweredFrom > got
 		if got != c.want || told != (c.want > 0) {
 			t.Errorf("%s: lowered to %d, want %d; it says %q", name, got, c.want, said.String())
 		}

@@ -95,15 +95,15 @@ var outcomeColumns = []struct {
 const readsRemark = "A read that returned a balance counts as committed."
 
 func (r *Result) runsSection() section {
-	s := section{Title: "Operations (transfers and reads) by outcome", Header: []string{">Run", "Verdict", ">Committed/s"}}
+	s := section{Title: "Operations (transfers and reads) by outcome", Header: []string{">Run", "Balances", ">Committed/s"}}
 	for i, run := range r.Runs {
-		s.Rows = append(s.Rows, []string{strconv.Itoa(i + 1), inWords(run.Verdict), cell(run.CommittedPerS, textfmt.Rate)})
+		balances := cmp.Or(when(run.Crashed != nil, "not checked"), inWords(run.Verdict))
+		s.Rows = append(s.Rows, []string{strconv.Itoa(i + 1), balances, cell(run.CommittedPerS, textfmt.Rate)})
 	}
 
 	notes := []string{
 		when(r.Settings.Reads != "", readsRemark),
 		when(hasEmptyCell(s.Rows), "A run that did not pass has no throughput."),
-		when(len(r.Thresholds) > 0, "This verdict is about the balances, not about the thresholds."),
 	}
 	for _, column := range outcomeColumns {
 		if !slices.ContainsFunc(r.Runs, func(run *Run) bool { return column.of(run) > 0 }) {

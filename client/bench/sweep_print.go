@@ -87,10 +87,15 @@ func (s *sweep) print(w io.Writer) error {
 
 // afterVerdict continues the verdict with the cautions of all points, and with how much was measured.
 func (s *sweep) afterVerdict() string {
-	cautions := s.cautions()
+	crashed := slices.ContainsFunc(s.results(), func(r *Result) bool { return r.Crashed != nil })
 	measured := slices.DeleteFunc(slices.Clone(s.Points), func(p sweepPoint) bool { return p.Result.Verdict != Pass })
-	return when(cautions != nil, " ("+strings.Join(cautions, ", ")+")") +
-		fmt.Sprintf(": %d of %d values measured", len(measured), s.size())
+	return enclosed(" (", strings.Join(beside(s.verdict(), s.cautions()), ", "), ")") +
+		": " + when(crashed, "a node crashed, ") + fmt.Sprintf("%d of %d values measured", len(measured), s.size())
+}
+
+// locateLogs makes the paths of logs in a text about a point count from the directory of the sweep.
+func (s *sweep) locateLogs(p sweepPoint, text string) string {
+	return strings.ReplaceAll(text, " nodes/", " "+s.dirOf(p)+"/nodes/")
 }
 
 // cautions returns the cautions of all points, each once.
@@ -152,7 +157,7 @@ func (s *sweep) remarks() (all []string) {
 	busy := 0.0
 	for _, p := range s.Points {
 		r := p.Result
-		say := func(text string) { all = append(all, s.name(p)+": "+text) }
+		say := func(text string) { all = append(all, s.name(p)+": "+s.locateLogs(p, text)) }
 		if r.Verdict != Pass {
 			say(inWords(strings.Join(r.Problems, "; ")))
 		}

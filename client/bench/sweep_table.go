@@ -103,7 +103,7 @@ func latencyHeading(q quantity, reported *reportedLatencies) string {
 func (s *sweep) throughputCell(p sweepPoint) string {
 	r, marks := p.Result, ""
 	for _, caution := range r.cautions() {
-		marks += s.mark(caution)
+		marks += when(marks != "", ",") + s.mark(caution)
 	}
 	return cell(r.median(throughputFigure), func(v float64) string {
 		return enclosed("", marks, " ") + when(r.isLowerBound(throughputFigure), "≥") + textfmt.Rate(v)

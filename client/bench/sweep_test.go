@@ -234,7 +234,7 @@ func TestSweepNamesAMissedThresholdInNarrowTables(t *testing.T) {
 	if !strings.Contains(text, "² Machine busy.") || strings.Count(text, "²") < 2 {
 		t.Errorf("no row points to the busy machine:\n%s", text)
 	}
-	if !strings.HasSuffix(text, "fail (threshold missed, machine busy): 4 of 4 values measured\n") || strings.Contains(text, `"pass"`) {
+	if !strings.HasSuffix(text, "fail (threshold missed): 4 of 4 values measured\n") || strings.Contains(text, `"pass"`) {
 		t.Error(text)
 	}
 	for line := range strings.SplitSeq(text, "\n") {

@@ -27,6 +27,8 @@ type threshold struct {
 	inverted bool
 	// rough: it judges a percentile for which the tables have too few operations.
 	rough bool
+	// busy: it is not known, because other programs may have caused the miss.
+	busy bool
 }
 
 var verdictOf = map[condition.Answer]string{condition.Met: Pass, condition.NotKnown: Unknown, condition.Missed: Fail}
@@ -148,7 +150,7 @@ func (r *Result) checkThresholds(all []testset.Expectation) {
 // unlessBusy takes back that a threshold is missed, if other programs may be the cause.
 func (r *Result) unlessBusy(t threshold) threshold {
 	if busy, _ := r.busyRuns(); busy > 0 && t.Verdict == Fail {
-		t.Verdict = Unknown
+		t.Verdict, t.busy = Unknown, true
 	}
 	return t
 }

@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"time"
 
 	"github.com/mattn/go-isatty"
 
@@ -28,6 +27,8 @@ type benchCommand struct {
 	nodeFlags         `group:"Nodes:"`
 	benchConsoleFlags `group:"Consoles:"`
 	Results           string `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Directory for the results (default: results)."`
+
+	dir string // of this command's results, once it is made
 }
 
 func (c *benchCommand) run(d *cli) (int, error) {
@@ -46,7 +47,17 @@ func (c *benchCommand) run(d *cli) (int, error) {
 	if c.TestSet != "" {
 		return result.ExitUsage, usage("--testset is for a console: add --console FILE")
 	}
+
+	code, err := c.measureOrCompare(ctx, d, env)
+	if err != nil {
+		c.storeFailure(err)
+	}
+	return code, err
+}
+
+func (c *benchCommand) measureOrCompare(ctx context.Context, d *cli, env bench.Env) (int, error) {
 	env.Flags = d.givenFlags()
+	c.passOverUnmeasured(d)
 	earlier, err := c.Earlier()
 	if err != nil {
 		return result.ExitUsage, usage("%w", err)
@@ -55,16 +66,7 @@ func (c *benchCommand) run(d *cli) (int, error) {
 	case 1:
 		env.Before = earlier[0]
 	case 2: // measure nothing
-		if c.JSON {
-			d.note("--json is ignored: a comparison is only text. Each directory has its figures in bench.json")
-		}
-		dir := c.Compare[1]
-		code, err := bench.Compare(env.Stdout, dir, earlier[0], earlier[1], c.Threshold...)
-		if err != nil {
-			return result.ExitUsage, err
-		}
-		d.note("Report: %s", harness.Shown(filepath.Join(dir, bench.PageFile)))
-		return code, nil
+		return c.compareStored(d, earlier[0], earlier[1])
 	}
 	if err := c.chooseBank(d, &env); err != nil {
 		return result.ExitUsage, usage("%w", err)
@@ -83,6 +85,9 @@ func (c *benchCommand) run(d *cli) (int, error) {
 	}
 	if err := c.Command.Check(env); err != nil { // before a build
 		return result.ExitUsage, usage("%w", err)
+	}
+	if err := c.makeDir(); err != nil {
+		return result.ExitUsage, err
 	}
 	impl, err := c.implementation(d, []*plan.Plan{{Sets: []plan.Set{{Topology: env.Topology}}}})
 	if err != nil {
@@ -116,19 +121,9 @@ func (c *benchCommand) chooseBank(d *cli, env *bench.Env) error {
 	return nil
 }
 
-// measureNodes runs a checked benchmark in a new directory, and says where its results are.
+// measureNodes runs a checked benchmark, and says where its results are.
 func (c *benchCommand) measureNodes(ctx context.Context, d *cli, env bench.Env) (code int, err error) {
-	name := "bench"
-	if c.Serve {
-		name = "serve"
-	} else if c.Preset == "cost" { // --compare cannot use its result
-		name = "cost"
-	}
-	parent := filepath.Join(c.Results, name)
-	previous := harness.LatestRun(parent)
-	if env.Dir, err = harness.RunDir(c.Results, name, time.Now()); err != nil {
-		return result.ExitUsage, usage("%w", err)
-	}
+	env.Dir = c.dir
 	env.Progress, env.Processes = longProgress(d), d.setProcesses
 	code, err = c.Command.Run(ctx, env)
 	page := filepath.Join(env.Dir, bench.PageFile)
@@ -140,10 +135,6 @@ func (c *benchCommand) measureNodes(ctx context.Context, d *cli, env bench.Env) 
 		d.note("Results: %s", harness.Shown(env.Dir))
 	default:
 		d.note("Logs of the nodes: %s", harness.Shown(env.Dir))
-		// Without a result, --compare needs the link to stay with the last benchmark.
-		if previous != "" && !c.Serve {
-			harness.PointLatest(parent, previous)
-		}
 	}
 	if err != nil {
 		err = &exitError{code, err}

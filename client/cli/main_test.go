@@ -73,7 +73,7 @@ func prepareScript(script testing.TB, dir string) {
 	switch path.Base(script.Name()) {
 	case "smoke":
 		testenv.Install(script, "server", filepath.Join(dir, "server"))
-	case "delay", "setting":
+	case "delay", "latest", "setting":
 		testenv.Long(script)
 		testenv.Install(script, "server", filepath.Join(dir, "server"))
 	case "describe", "grade", "sandbox":

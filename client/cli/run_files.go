@@ -19,6 +19,7 @@ import (
 	"paxbank/client/support/escape"
 	"paxbank/client/support/invoked"
 	"paxbank/client/support/lists"
+	"paxbank/client/support/textfmt"
 )
 
 // runOfFiles is what the steps of the run command hand on to each other.
@@ -180,7 +181,8 @@ func (r *runOfFiles) runEach(ctx context.Context) error {
 			return nil
 		}
 		if f.result.Quit && left > 0 {
-			r.d.note("quit: %d more test sets (files) were not run", left)
+			why := cmp.Or(textfmt.If(r.flags.Step, "stopped"), "stopped at the first set that did not pass")
+			r.d.note("%s, with %s still to run", why, textfmt.Count(left, "file"))
 			return nil
 		}
 	}

@@ -45,7 +45,12 @@ func (c *viewCommand) run(d *cli) (int, error) {
 		}
 	}
 	dir = cmp.Or(runIn(dir), dir)
-	if c.Export != "" {
+	switch err := regrade.NeverStarted(dir); {
+	case err != nil && c.Export != "":
+		return result.ExitUsage, &exitError{result.ExitUsage, err}
+	case err != nil:
+		d.note("%v", err)
+	case c.Export != "":
 		return c.export(d, dir)
 	}
 	page, notes, err := reportOf(dir)

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -87,4 +88,20 @@ func ResolveLatestInArguments(args []string) (resolved []string) {
 		resolved = append(resolved, flagPart.ReplaceAllStringFunc(ResolveLatest(arg), ResolveLatest))
 	}
 	return resolved
+}
+
+// LastRunWith returns the newest run beside dir that has one of some files, or "".
+func LastRunWith(dir string, files ...string) string {
+	parent := filepath.Dir(filepath.Clean(dir))
+	entries, _ := os.ReadDir(parent) // what cannot be listed cannot be named
+	for _, run := range slices.Backward(entries) {
+		has := func(file string) bool {
+			_, err := os.Stat(filepath.Join(parent, run.Name(), file))
+			return err == nil
+		}
+		if runName.MatchString(run.Name()) && slices.ContainsFunc(files, has) {
+			return filepath.Join(parent, run.Name())
+		}
+	}
+	return ""
 }

@@ -54,6 +54,9 @@ func (g *Grade) tally() string {
 			ended["unknown"]++
 		}
 	}
+	if len(parts) > 1 && ended["unknown"] == len(parts) { // "0 of 3 sets passed" would read as three failures
+		return "no verdict for " + all
+	}
 	text := fmt.Sprintf("%d of %s passed", ended["passed"], all)
 	for _, how := range []string{"failed", "unknown", "not run"} {
 		if ended[how] > 0 {

@@ -20,7 +20,9 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
+	"paxbank/client/harness"
 	"paxbank/client/input/plan"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge"
@@ -28,6 +30,7 @@ import (
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/report"
+	"paxbank/client/support/escape"
 	"paxbank/client/support/invoked"
 	"paxbank/client/support/textfmt"
 	"paxbank/client/support/userfile"
@@ -233,13 +236,34 @@ func (r *Regrade) noHistory(err error) error {
 	case has("repeat.json"):
 		return fmt.Errorf("%s has the runs of --repeat: name one of its folders run-N", r.Dir)
 	case has(report.SummaryFile):
-		return fmt.Errorf("%s: the run has no %s, so it cannot be checked again", r.Dir, record.HistoryFile)
+		return cmp.Or(NeverStarted(r.Dir), fmt.Errorf("%s: the run has no %s, so it cannot be checked again", r.Dir, record.HistoryFile))
 	case has("latest/" + record.HistoryFile):
 		return fmt.Errorf("%s: not a run directory (the newest run is %s)", r.Dir, filepath.Join(r.Dir, "latest"))
 	case !has("."):
 		return fmt.Errorf("%s: no such directory", r.Dir)
 	}
 	return fmt.Errorf("%s: not a run directory (results/NAME/TIME, as written by %s run)", r.Dir, invoked.Name())
+}
+
+// NeverStarted returns an error if the run in dir has ended before its first set, as after a refusal or a failed
+// build. It names the last run that did start.
+func NeverStarted(dir string) error {
+	started := []string{record.HistoryFile, "repeat.json"}
+	for _, name := range started {
+		if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
+			return nil
+		}
+	}
+	var s report.Summary
+	data, _ := plan.ReadFile(filepath.Join(dir, report.SummaryFile), plan.MaxSummary)
+	_ = json.Unmarshal(data, &s) // without a summary, nothing says that it has not started
+	why, _, _ := strings.Cut(cmp.Or(s.Error, s.NodesFailed, textfmt.If(s.Interrupted, "interrupted")), "\n")
+	if why == "" {
+		return nil
+	}
+
+	last := harness.LastRunWith(dir, started...)
+	return fmt.Errorf("%s: this run never started (%s)%s", dir, escape.Text(why), textfmt.If(last != "", ". The last one that did is %s", last))
 }
 
 func (r *Regrade) readSummary() error {

@@ -51,7 +51,11 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (k *Campaign, err error) 
 		res, err = harness.Run(ctx, next, h)
 		k.first = cmp.Or(k.first, res)
 		passed := k.add(res, o.Command)
-		o.Note("%s: %d of %d sets passed", label, len(passed), len(next.Sets))
+		if res.Run.Interrupted {
+			o.Note("%s: interrupted", label)
+		} else {
+			o.Note("%s: %d of %d sets passed", label, len(passed), len(next.Sets))
+		}
 		err = errors.Join(err, k.store(result.Unknown))
 		if res.Stopped {
 			return k, err

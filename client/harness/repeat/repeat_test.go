@@ -98,3 +98,13 @@ func TestNothingPassesBeforeTheLastRunIsStored(t *testing.T) {
 		})
 	}
 }
+
+func TestASeriesThatEndsEarlySaysWhyItsPassesGiveNoVerdict(t *testing.T) {
+	run := &harness.Result{Run: record.Run{Sets: []record.Set{{}}}, Verdicts: []result.SetVerdict{{Set: 1, Verdict: result.Pass}}}
+	k := &Campaign{Requested: 50, Sets: []repeatedSet{{Set: 1}}, first: run}
+	k.add(run, nil)
+	k.updateVerdicts(result.Unknown)
+	if note := k.Result().Notes[1]; !strings.HasPrefix(note, "no verdict, since the series of 50 runs ended early") {
+		t.Error(note)
+	}
+}

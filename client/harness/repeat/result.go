@@ -38,11 +38,13 @@ func (k *Campaign) Result() *harness.Result {
 			continue
 		}
 		shown := s.examples[s.exampleWith(s.Tally.Verdict(k.budget))]
+		note := fmt.Sprintf("passed in %d of %d runs; this is run %d", s.Pass, s.Runs(), shown.run)
 		if shown.verdict.Verdict != s.Verdict { // it has passed so far, in a series that ended early
 			shown.verdict.Verdict, shown.verdict.Score = s.Verdict, 0
+			note = fmt.Sprintf("no verdict, since the series of %d runs ended early; until then it %s", k.Requested, note)
 		}
 		res.Run.Sets, res.Verdicts = append(res.Run.Sets, shown.record), append(res.Verdicts, shown.verdict)
-		res.Notes[s.Set] = fmt.Sprintf("passed in %d of %d runs; this is run %d", s.Pass, s.Runs(), shown.run)
+		res.Notes[s.Set] = note
 	}
 
 	// The sets run in order, so those that lack a result are the last ones. One of them may have been interrupted.

@@ -67,6 +67,9 @@ func (s *Options) addExpected(p *Plan, f expectedFile, read sheets, valid bool) 
 	if err := p.parseExpected(f, testset.ReadExpected); err != nil {
 		return []error{err}
 	}
+	if isDamaged := strings.EqualFold(filepath.Ext(p.ExpectedPath), ".xlsx") && !p.inWorkbook; isDamaged && len(p.Expected) == 0 {
+		return []error{fmt.Errorf("%s is empty or no workbook: save it again as .xlsx, or move it away", f.label)}
+	}
 	if s.ExpectedFile == "" && p.expectedSheet == "" {
 		p.Notes = append(p.Notes, "Expected results: "+f.label)
 	}

@@ -16,7 +16,7 @@ import (
 
 // recordObservations adds to the record of a set what the proxy has seen: whether the failed nodes were really cut off,
 // and how many nodes had heard of each transfer when it was answered.
-func (p *proxy) recordObservations(set *record.Set, isFirstSet bool) {
+func (p *proxy) recordObservations(set *record.Set, isWholeFirstSet bool) {
 	set.Enforcement = p.describeBlocking()
 
 	// If the nodes have opened a port that the proxy does not forward, their calls to it were refused. The runner then
@@ -28,8 +28,8 @@ func (p *proxy) recordObservations(set *record.Set, isFirstSet bool) {
 
 	p.recording = p.links.Recorded()
 
-	// A missing port would explain why no message came through, so there is no notice then.
-	if isFirstSet && !p.missedPort && p.isBypassed() {
+	// A missing port would explain why no message came through, as would a set that was cut short.
+	if isWholeFirstSet && !p.missedPort && p.isBypassed() {
 		p.notice("No node has connected to another one at the address that Configure gave it, " +
 			"so no messages are recorded.")
 	}
