@@ -58,8 +58,10 @@ func Compare(stdout io.Writer, dir string, before, now *Result, thresholds ...st
 		return exitUsage, err
 	}
 	junit := func(w io.Writer) error { return report.JUnitOf(w, "bench", thresholdTests("bench", judged)) }
-	page := func(w io.Writer) error { return now.page(w, before) }
-	if err := writeFiles(dir, []file{{junitFile, junit}, {PageFile, page}}); err != nil {
+	shown := *now
+	shown.Thresholds = judged // not those under which it was measured
+	page := func(w io.Writer) error { return shown.page(w, before) }
+	if err := writeFiles(dir, []file{{junitFile, junit}, {seriesFile, now.seriesCSV}, {PageFile, page}}); err != nil {
 		return exitInternal, fmt.Errorf("%s: %w", dir, err)
 	}
 

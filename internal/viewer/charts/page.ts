@@ -49,7 +49,7 @@ export class Page {
     this.root.innerHTML = `<div data-el="runs" class="runs"></div>
 <section data-el="time"><h2>Throughput over time</h2><div data-el="rate"></div>
 <p class="remark">The bars below name the leader of each cluster over time. A hatched bar means that the cluster committed nothing.</p><div data-el="leaders" class="leaders" role="group" aria-label="Leaders"></div>
-<h2>Latency over time, including queueing</h2><p data-el="sparse" class="remark" hidden>Too few operations committed in each interval to draw their latency. The tables have that of the whole run.</p><div data-el="latency"></div>
+<h2>Latency over time, including queueing</h2><p data-el="sparse" class="remark" hidden>Too few operations committed in each interval to draw their latency. The tables have it for all operations together.</p><div data-el="latency"></div>
 <div class="moment"><input data-el="slider" type="range" min="0" step="1" aria-label="Moment"><output data-el="clock"></output>
 <button type="button" data-zoom="in">Zoom in</button><button type="button" data-zoom="out" hidden>Whole run</button></div></section>
 <section data-el="all"><h2>Latency by percentile</h2><div data-el="distribution"></div></section>`;

@@ -19,6 +19,11 @@ test('the mouse shows the values of a moment in all charts', () => page('one.htm
   assert.match(await legend(page, 'latency'), /p50\s+–/, 'without commits there is no latency');
 }));
 
+test('a chart of latencies without a line gives way to the reason', () => page('short.html', wide, async page => {
+  assert.ok(await page.getByText('Too few operations committed in each interval').isVisible());
+  assert.equal(await page.locator('[data-el=latency] .u-over').isVisible(), false);
+}));
+
 test('faults are shaded, and the leaders are named', () => page('one.html', wide, async page => {
   const red = await page.evaluate(() => {
     const c = document.querySelector('[data-el=rate] canvas'), {data} = c.getContext('2d').getImageData(0, Math.round(c.height / 4), c.width, 1);
