@@ -1,4 +1,4 @@
-# The images of paxbank. docs/reference/container.md says how to grade with them.
+# The images of paxbank. docs/reference/sandbox.md says how to grade with them.
 #
 #     docker build -t paxbank-grader .
 #     docker build -t paxbank-server --target bank .

@@ -18,7 +18,7 @@
 # make peers      the reference server beside two banks on Raft libraries: CLIENTS=1,64 FOR=2s REPEAT=3
 # make profile    profiles of nodes and client under load, into results/profile
 # make release    bin/release, archives of paxbank for Linux, macOS and Windows; VERSION=x renames them
-# make gradescope bin/gradescope.zip, an autograder; SUITE=suite.yaml and more in docs/reference/autograders.md
+# make gradescope bin/gradescope.zip, an autograder; SUITE=suite.yaml and more in examples/gradescope/README.md
 # make proto      regenerate proto/ (needs npm, but no protoc)
 # make site       bin/site, the page that runs the bank in a browser (needs only Go)
 # make viewer     bundle the programs of report.html and of the site (needs only Go)

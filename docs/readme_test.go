@@ -72,7 +72,7 @@ func TestReadme(t *testing.T) {
 			continue
 		}
 		runs++
-		command := "export COLUMNS=80\n"
+		command := `export COLUMNS=80 PATH="$PWD/bin:$PATH"` + "\n"
 		for _, line := range prompted.FindAllString(text, -1) {
 			command += strings.TrimPrefix(line, "$ ")
 		}

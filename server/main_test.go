@@ -12,7 +12,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -325,18 +324,6 @@ func get(t *testing.T, url string) string {
 		t.Fatal(fmt.Errorf("%s: %d, %w", url, resp.StatusCode, err))
 	}
 	return string(body)
-}
-
-// TestReference: docs/reference/cli-server.md contains the output of --help.
-func TestReference(t *testing.T) {
-	page, err := os.ReadFile("../docs/reference/cli-server.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	want := regexp.MustCompile("(?m)^(.)").ReplaceAllString(strings.TrimSuffix(usage, "\n"), "    $1")
-	if !strings.Contains(string(page), "\n## Usage\n\n"+want+"\n") {
-		t.Errorf("docs/reference/cli-server.md: want\n%s", want)
-	}
 }
 
 func TestAFileAtThePathOfTheSocketStays(t *testing.T) {

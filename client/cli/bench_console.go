@@ -27,10 +27,10 @@ import (
 
 // benchConsoleFlags are those of `paxbank bench --console`.
 type benchConsoleFlags struct {
-	Console string        `placeholder:"FILE" help:"Measure the project's own client program, operated as FILE describes (docs/reference/console-speed.md). paxbank runs a small and a large set, and times each until its balances are right. --repeat is then the number of runs of each size (default: 3 to 6)."`
+	Console string        `placeholder:"FILE" help:"Measure the project's own client program, operated as FILE describes (docs/reference/consoles.md). paxbank runs a small and a large set, and times each until its balances are right. --repeat is then the number of runs of each size (default: 3 to 6)."`
 	TestSet string        `name:"testset" placeholder:"FILE" help:"With --console: a test set of the course. The generated sets get its format and its bank."`
 	Budget  time.Duration `placeholder:"TIME" help:"With --console: end after this time with the best estimate (default: 2m45s, or no limit with --repeat)."`
-	Course  string        `group:"Bank:" placeholder:"NAME|FILE" help:"Take the clusters, items and delay from a course file, or from a course that paxbank knows by name (docs/reference/courses.md). With --console, the course also says which results are right. Default: the course of paxbank.yaml."`
+	Course  string        `group:"Bank:" placeholder:"NAME|FILE" help:"Take the clusters, items and delay from a course file, or from a course that paxbank knows by name (docs/reference/testsets.md). With --console, the course also says which results are right. Default: the course of paxbank.yaml."`
 }
 
 // notForConsoles are the flags of bench that need nodes which paxbank drives itself.

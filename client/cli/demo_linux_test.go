@@ -3,6 +3,7 @@ package cli
 import (
 	"bufio"
 	"context"
+	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,6 +17,8 @@ import (
 
 	"paxbank/internal/testenv"
 )
+
+var update = flag.Bool("update", false, "rewrite the golden dialogue")
 
 const demoTestSet = `Set Number,Transactions,Live Nodes,Title
 1,"(1, 2, 3)",,a refusal

@@ -19,7 +19,7 @@ import (
 // doctorCommand is `client doctor`.
 type doctorCommand struct {
 	nodeFlags       `group:"Nodes:"`
-	Course          string `group:"Bank:" placeholder:"NAME|FILE" help:"Take the clusters and items from a course. Give the name of a course that paxbank knows, a YAML file, or the YAML itself (docs/reference/courses.md). Default: the course of paxbank.yaml."`
+	Course          string `group:"Bank:" placeholder:"NAME|FILE" help:"Take the clusters and items from a course. Give the name of a course that paxbank knows, a YAML file, or the YAML itself (docs/reference/testsets.md). Default: the course of paxbank.yaml."`
 	Topology        string `group:"Bank:" placeholder:"FILE" help:"Topology file (YAML), instead of the size flags below."`
 	Clusters        *int   `group:"Bank:" placeholder:"N" help:"Number of clusters (default 2)."`
 	NodesPerCluster *int   `group:"Bank:" placeholder:"N" help:"Nodes in a cluster (default 3)."`

@@ -42,7 +42,7 @@ type runCommand struct {
 
 	Failed    bool `group:"How sets are run:" help:"Run only the sets that failed last time, have changed since they passed, or never ran with this node command, and the sets on which they depend. If there are none, run all."`
 	FailFast  bool `group:"How sets are run:" help:"Stop after the first set that does not pass. The sets that are left earn no points."`
-	NoOverlap bool `group:"How sets are run:" help:"Run one set after the other. By default, while a set waits, later sets may run on additional nodes (docs/reference/protocol-run.md) or copies of a console (docs/reference/consoles.md)."`
+	NoOverlap bool `group:"How sets are run:" help:"Run one set after the other. By default, while a set waits, later sets may run on additional nodes (docs/reference/protocol.md) or copies of a console (docs/reference/consoles.md)."`
 }
 
 // execution is a run of one test set.

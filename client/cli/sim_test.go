@@ -16,7 +16,7 @@ import (
 	"paxbank/internal/testenv"
 )
 
-// The part of the simulator of grading that operates a console: docs/internals/simulator.md. It runs the real commands.
+// The part of the simulator of grading that operates a console: CONTRIBUTING.md#the-simulators. It runs the real commands.
 
 var (
 	firstSeed = flag.Uint64("first", 1, "the seed of the first history")

@@ -21,7 +21,7 @@ func runWalkthrough(t *testing.T, flags ...string) string {
 	return string(out)
 }
 
-// Rules 1 to 9 of docs/internals/specification.md are tested in server/replica.
+// Rules 1 to 9 of docs/internals/transactions.md are tested in server/replica.
 func TestRule10ClientRunsComparesAndPrints(t *testing.T) {
 	out := runWalkthrough(t)
 	for _, want := range []string{"PrintBalance(1001)  n1 : 90", "PrintDB", "PrintView", "Performance", "10 of 10 points"} {

@@ -12,7 +12,7 @@ import (
 )
 
 // PrintTimeline prints how long a cross-shard transfer held its locks, and when it reached each
-// step (see ARCHITECTURE.md). There is a table for each attempt, with a column for each leader
+// step (see docs/internals/transactions.md). There is a table for each attempt, with a column for each leader
 // that took part. Times are relative to the first lock. Each node uses its own clock.
 func PrintTimeline(w io.Writer, call *record.Call, timelines []record.Timeline) error {
 	p := &printer{w: w}

@@ -5,5 +5,5 @@ import "embed"
 
 // Pages has the pages by name.
 //
-//go:embed protocol*.md midflight.md traffic.md explore.md testsets.md
+//go:embed protocol.md midflight.md traffic.md testsets.md
 var Pages embed.FS

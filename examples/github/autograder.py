@@ -1,5 +1,5 @@
 """An autograder for Classroom 50. Set ARCHIVE and SHA256 below, and put it into
-CLASSROOM/autograders/ASSIGNMENT/ with a `suite.yaml` and its test sets (docs/reference/autograders.md)."""
+CLASSROOM/autograders/ASSIGNMENT/ with a `suite.yaml` and its test sets (examples/github/README.md)."""
 
 import datetime
 import hashlib

@@ -49,7 +49,7 @@ func main() {
 		fmt.Fprintf(os.Stderr, "gradescope: %v\n", err)
 		os.Exit(1)
 	}
-	fmt.Fprintf(os.Stderr, "%s: upload it as the autograder; docs/reference/autograders.md\n", *out)
+	fmt.Fprintf(os.Stderr, "%s: upload it as the autograder; examples/gradescope/README.md\n", *out)
 }
 
 // pack writes the zip.

@@ -5,7 +5,7 @@
 // identity.go loads a directory with cert.pem, key.pem and ca.pem and provides the TLS
 // credentials of both ends; issue.go creates such directories for a test bank;
 // authorize.go checks roles and token of a call; client.go is the client's side.
-// docs/reference/security.md describes certificates of other authorities.
+// docs/reference/operations.md describes certificates of other authorities.
 package auth
 
 import "slices"

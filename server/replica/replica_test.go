@@ -27,7 +27,7 @@ func TestLowestNodesLead(t *testing.T) {
 	w.clean()
 }
 
-// The transfer of ARCHITECTURE.md, step by step.
+// The transfer of docs/internals/transactions.md, step by step.
 func TestWalkthrough(t *testing.T) {
 	w := threeByThree(t)
 	release := hold[*twopc.TwoPCPrepareReply](w)

@@ -11,7 +11,7 @@ import (
 	"paxbank/server/twopc"
 )
 
-// Rules of ARCHITECTURE.md that random runs reach rarely or never.
+// Rules of docs/internals/transactions.md that random runs reach rarely or never.
 
 func (w *world) transfer(n ids.Node, req ids.Request, doneBelow uint64, timeout ids.Duration, from, to, amount int64) uint64 {
 	return w.call(n, Event{Kind: EventSubmit, Request: req, DoneBelow: doneBelow,

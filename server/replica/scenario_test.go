@@ -16,7 +16,7 @@ import (
 )
 
 // TestScenarios runs the scenarios in testdata/scenarios: a small bank, commands,
-// and everything that happens as a result, in the terms of ARCHITECTURE.md.
+// and everything that happens as a result, in the terms of docs/internals/transactions.md.
 // Messages take exactly 1 ms and the disk no time. Times are relative to when the
 // bank was ready. Lines with an arrow are messages when they arrive, the others are
 // effects at a node. Messages marked (lost) or (held) do not arrive. After a change

@@ -11,7 +11,7 @@ import (
 	"paxbank/server/twopc"
 )
 
-// These tests are the rules of docs/internals/specification.md, with default limits. Rule 10 is about
+// These tests are the rules of docs/internals/transactions.md, with default limits. Rule 10 is about
 // the client, and is tested there. Item 1001 starts with 100, and item 3001 with 50.
 
 // having checks which nodes have a count above zero in their status.

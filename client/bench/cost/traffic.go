@@ -138,7 +138,7 @@ func around(mean, doubt float64) *Range {
 
 func exactly(v float64) *Range { return &Range{v, v} }
 
-// Specified returns the cost of the protocol in docs/reference/performance.md, for clusters of n nodes.
+// Specified returns the cost of the protocol in docs/reference/bench.md, for clusters of n nodes.
 func Specified(n int) (intra, cross Figures) {
 	followers := float64(n - 1)
 	// A log entry takes a round trip. Each follower gets a proposal, answers it, and is told of the commit.

@@ -157,7 +157,7 @@ func TestPagesNameTheProgram(t *testing.T) {
 	for name, want := range map[string]string{
 		"README.md":                   "\n    ../$1/paxbank run steps/1-one-node.csv\n",
 		"steps/README.md":             "`../$1/paxbank explore`",
-		"docs/reference/midflight.md": "[`../$1/paxbank explore`](explore.md)",
+		"docs/reference/midflight.md": "`../$1/paxbank explore`",
 	} {
 		if page, err := os.ReadFile(filepath.Join(dir, name)); !strings.Contains(string(page), want) || clientCommand.Match(page) {
 			t.Errorf("%s lacks %q, or still has a command with client (%v):\n%s", name, want, err, page)

@@ -10,9 +10,9 @@ import (
 	"paxbank/internal/testenv"
 )
 
-// recipe returns the first YAML block below a heading of the manual.
+// recipe returns the first YAML block below a heading of the page on consoles.
 func recipe(t *testing.T, heading string) string {
-	_, text, _ := strings.Cut(testenv.ReadFile(t, "../../../docs/reference/console-reference.md"), "### "+heading)
+	_, text, _ := strings.Cut(testenv.ReadFile(t, "../../../docs/reference/consoles.md"), "### "+heading)
 	_, text, _ = strings.Cut(text, "```yaml\n")
 	text, _, _ = strings.Cut(text, "```")
 	return text

@@ -11,7 +11,7 @@ import (
 
 // Console describes the console of a course: how its program is started and used, and what its
 // output looks like. Without patterns, usual forms are recognised: tables with nodes and items,
-// and lines such as n1: 8, n2: 8. docs/reference/console-reference.md describes the fields of the file.
+// and lines such as n1: 8, n2: 8. docs/reference/consoles.md describes the fields of the file.
 type Console struct {
 	// Build and Start are the commands that build the program and start it. TestSetPlace in
 	// Start is replaced by the path of the test set.

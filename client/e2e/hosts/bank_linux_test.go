@@ -23,7 +23,7 @@ import (
 	"paxbank/internal/testenv"
 )
 
-// long selects the tests that take minutes; docs/internals/scale.md has their results.
+// long selects the tests that take minutes; docs/reference/bench.md has their results.
 var long = os.Getenv("HOSTS") == "all"
 
 // The nodes are started with the command of this unit, in place of its program.

@@ -2,7 +2,9 @@ package roster
 
 import "paxbank/client/grade/identity"
 
-// Importer says how a site takes the upload. docs/reference/roster.md names the sources.
+// Importer says how a site takes the upload. Only Moodle was tried for real, in a development build of 4.4, in
+// English and German. The formats of Canvas come from its source code. Those of Blackboard, Brightspace and Gradescope
+// come from documentation and public scripts.
 type Importer struct {
 	Steps []string
 	// AboveMax says what becomes of a score above the maximum of the column.

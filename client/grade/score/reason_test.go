@@ -23,19 +23,31 @@ const pageIntroduction = `# Why a score waits
 A submission that waits has no score until you [set one](grading.md#setting-a-score), or remove the cause. ` +
 	"`grade.json` has the code as `reason`. The class page says what to do. This page is generated from the source." + `
 
-` + "`all-waiting` does not decide the reasons with a `*`." + `
+` + "The party in brackets is the one that may have caused the reason. `all-waiting` does not decide the reasons with a `*`.\n"
 
-| reason | whose | the score | because |
-|---|---|---|---|
-`
+// pageOfReasons lists the reasons under their effects, in the order of the table.
+func pageOfReasons() string {
+	var effects []string
+	lines := map[string]string{}
+	for _, m := range Reasons {
+		effect := fmt.Sprint(m.Effect)
+		if !slices.Contains(effects, effect) {
+			effects = append(effects, effect)
+		}
+		mark := map[bool]string{true: "*"}[m.OwnLine]
+		lines[effect] += fmt.Sprintf("- `%s`%s (%s): %s\n", m.Reason, mark, m.Party, m.Cause)
+	}
+
+	page := pageIntroduction
+	for _, effect := range effects {
+		page += "\n## The score: " + effect + "\n\n" + lines[effect]
+	}
+	return page
+}
 
 func TestPageOfReasons(t *testing.T) {
 	const path = "../../../docs/reference/reasons.md"
-	want := pageIntroduction
-	for _, m := range Reasons {
-		mark := map[bool]string{true: "*"}[m.OwnLine]
-		want += fmt.Sprintf("| `%s`%s | %s | %s | %s |\n", m.Reason, mark, m.Party, m.Effect, m.Cause)
-	}
+	want := pageOfReasons()
 	if *update {
 		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
 			t.Fatal(err)

@@ -111,7 +111,7 @@ type Options struct {
 	// client run.
 	Suggest func(path string, o *Options) string `kong:"-"`
 
-	Course   string   `placeholder:"NAME|FILE" help:"Take the clusters, items and rules from a course. Give the name of a course that paxbank knows, a YAML file, or the YAML itself, as in '{bank: {clusters: 2}}' (docs/reference/courses.md). Default: NAME.course.yaml beside NAME.csv, else the course of paxbank.yaml."`
+	Course   string   `placeholder:"NAME|FILE" help:"Take the clusters, items and rules from a course. Give the name of a course that paxbank knows, a YAML file, or the YAML itself, as in '{bank: {clusters: 2}}' (docs/reference/testsets.md). Default: NAME.course.yaml beside NAME.csv, else the course of paxbank.yaml."`
 	Topology []string `placeholder:"[SET=]FILE" sep:"none" help:"Topology file (YAML); with SET= only for that set. May be repeated. Default: NAME.yaml or NAME.topology.yaml beside NAME.csv, else 3 clusters of 3 nodes, items 1 to 9000, balance 10."`
 	course.Bank
 	KeepState *bool  `negatable:"" help:"Keep the balances from set to set. The first set begins with the initial ones."`

@@ -7,7 +7,25 @@ import (
 	"paxbank/client/input/course"
 )
 
-// This file lists what a setting consists of. A new rule needs a field in Rules and a row in Parts.
+// This file lists what a setting consists of. A new rule is a flag of run that a suite can also set. These steps add
+// --settle-time 30s, which a section writes as settle_time: 30s.
+//
+//  1. Add the field SettleTime to Rules. Its name gives the flag, and its tags the help. It may be a string, a bool, an
+//     int or a time.Duration. Give it no default: its zero value must mean what paxbank does without the flag, or every
+//     stored class would be graded again.
+//  2. Add its row to Parts. A string has Words in place of Least and Most, and an enum tag as Order has. Set NodesOnly
+//     if it means nothing for a console. Least and Most bound only the suite's field, so add to Check what the flag has
+//     to refuse.
+//  3. Use it. Package harness has the decided value in o.setting.SettleTime, and passes it to the runner in
+//     runnerOptions. A time limit that has to be longer on a slow grading machine is also scaled beside the deadline,
+//     in client/grade/worker/worker.go.
+//  4. Add a row for sections.settle_time to changes in client/grade/fingerprint/fingerprint_test.go. If the rule cannot
+//     change a result, also add it to withoutEffect in client/cli/setting_test.go.
+//  5. Describe the field in docs/reference/suites.md.
+//
+// The rest follows from the row: the flags, the suite's field, the commands that repeat a set, the stored run, the
+// fingerprints and the differences that diff lists. The tests of client/cli and client/grade/fingerprint name what is
+// missing.
 
 // Setting is the bank and the rules of a run. A part with the zero value is one about which nothing was said.
 type Setting struct {
@@ -24,7 +42,7 @@ type Rules struct {
 	Semantics string        `enum:"strict,course," default:"" placeholder:"strict|course" help:"The rules by which outcomes are judged. With strict, only the outcomes that the protocol gives pass. With course, the rules are lenient: the bank may also do what course projects commonly do, such as abort a transfer whose item is locked. Default: what the course file says, else strict for the reference server and course for any other bank."`
 	KeepGoing bool          `help:"Run the remaining sets even when none can pass, because the nodes lack a necessary call or never elect a leader."`
 	Deadline  time.Duration `default:"5s" help:"Time limit of each transfer or read, including retries."`
-	Delay     string        `placeholder:"20ms" help:"Delay every message between nodes by this time, one way. With 1ms,40ms the second time is that between clusters (docs/reference/delay.md). Default: the delay of the course, else none."`
+	Delay     string        `placeholder:"20ms" help:"Delay every message between nodes by this time, one way. With 1ms,40ms the second time is that between clusters (docs/reference/bench.md). Default: the delay of the course, else none."`
 }
 
 // Part is one field of a Setting, with the names that it has elsewhere.

@@ -5,58 +5,69 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
+	"maps"
 	"os"
+	"slices"
 	"strings"
 	"testing"
+
+	"paxbank/internal/testenv"
 )
 
-var update = flag.Bool("update", false, "rewrite docs/reference/mistakes.md and the explanations of the scenarios")
+var update = flag.Bool("update", false, "rewrite the names of mistakes in the docs, and the explanations of the scenarios")
 
-const mistakesIntro = "# Names of mistakes\n\n" +
-	"The `name` of a [cause](judging.md#causes) in `summary.json` is one of these, or `other`. " +
-	"Its `title` says the same in a sentence. This page is generated from the source.\n"
+const mistakesHeading = "\n## Names of mistakes\n\n"
 
-// TestPageOfMistakes checks that docs/reference/mistakes.md has all names of mistakes.go, under the comments of their
-// groups. With -update it writes the page.
+// TestPageOfMistakes checks that the page on formats ends with each name of mistakes.go and its meaning. With -update
+// it writes that list.
 func TestPageOfMistakes(t *testing.T) {
-	const path = "../../../docs/reference/mistakes.md"
-	catalogue, err := parser.ParseFile(token.NewFileSet(), "mistakes.go", nil, parser.ParseComments)
+	const path = "../../../docs/reference/run-formats.md"
+	catalogue, err := parser.ParseFile(token.NewFileSet(), "mistakes.go", nil, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	want := mistakesIntro
-	for _, declaration := range catalogue.Decls {
-		group, ok := declaration.(*ast.GenDecl)
-		if !ok || group.Tok != token.VAR || !group.Lparen.IsValid() {
-			continue
-		}
-		names := strings.Join(namesIn(group), "`, `")
-		want += "\n**" + strings.TrimSpace(group.Doc.Text()) + "** `" + names + "`\n"
+	page := testenv.ReadFile(t, path)
+	formats, _, _ := strings.Cut(page, mistakesHeading)
+	want := formats + mistakesHeading
+	titles := titlesIn(catalogue)
+	for _, name := range slices.Sorted(maps.Keys(titles)) {
+		want += "- `" + name + "`: " + strings.Join(titles[name], "; or ") + "\n"
 	}
 
 	if *update {
 		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
 		}
-	} else if page, err := os.ReadFile(path); err != nil || string(page) != want {
+	} else if page != want {
 		t.Errorf("%s is out of date, run go test ./client/judge/diagnosis -run TestPageOfMistakes -update", path)
 	}
 }
 
-// namesIn returns the names of a group of mistakes, without those that are taken from another mistake.
-func namesIn(group *ast.GenDecl) (names []string) {
-	for node := range ast.Preorder(group) {
+// titlesIn returns the titles of a file's mistakes by their names. In each mistake, the title follows the name.
+func titlesIn(file *ast.File) map[string][]string {
+	titles := map[string][]string{}
+	name := ""
+	for node := range ast.Preorder(file) {
 		field, ok := node.(*ast.KeyValueExpr)
-		if !ok || field.Key.(*ast.Ident).Name != "name" {
+		if !ok {
 			continue
 		}
-		switch value := field.Value.(type) {
-		case *ast.BasicLit:
-			names = append(names, strings.Trim(value.Value, `"`))
-		case *ast.Ident:
-			names = append(names, map[string]string{"NotReset": NotReset}[value.Name])
+		switch field.Key.(*ast.Ident).Name {
+		case "name":
+			name = textOf(field.Value)
+		case "title":
+			titles[name] = append(titles[name], textOf(field.Value))
 		}
 	}
-	return names
+	return titles
+}
+
+// textOf returns the value of a string literal, or of one of the names that two mistakes share.
+func textOf(value ast.Expr) string {
+	if literal, ok := value.(*ast.BasicLit); ok {
+		return strings.Trim(literal.Value, `"`)
+	}
+	return map[string]string{"NotReset": NotReset, "replicasDiffer.name": replicasDiffer.name}[types.ExprString(value)]
 }

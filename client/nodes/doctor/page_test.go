@@ -24,7 +24,7 @@ func TestPageAndReportAgree(t *testing.T) {
 		if protoWith(p.page) != "" {
 			continue
 		}
-		headings := regexp.MustCompile("(?m)^#+ (.+)$").FindAllStringSubmatch(testenv.ReadFile(t, "..", "..", "..", "docs", "reference", pageWith(p.page)), -1)
+		headings := regexp.MustCompile("(?m)^#+ (.+)$").FindAllStringSubmatch(page, -1)
 		if !slices.ContainsFunc(headings, func(m []string) bool { return m[1] == p.page }) {
 			t.Errorf("%s, %s: the contract has neither a name nor a heading %q", p.call, p.what, p.page)
 		}

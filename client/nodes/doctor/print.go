@@ -12,8 +12,6 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/reflect/protoregistry"
-
-	"paxbank/docs/reference"
 )
 
 // Print writes one result: a line, and for a wrong one what was wanted and found. It is
@@ -132,7 +130,7 @@ func (f *Finding) Reference() string {
 	if file := protoWith(f.Page); file != "" {
 		return f.Page + " in " + file
 	}
-	return "docs/reference/" + pageWith(f.Page) + "#" + anchor(f.Page)
+	return "docs/reference/protocol.md#" + anchor(f.Page)
 }
 
 // protoWith returns the .proto file of the contract that declares a name, or "".
@@ -142,15 +140,6 @@ func protoWith(name string) string {
 		return ""
 	}
 	return "proto/" + d.ParentFile().Path()
-}
-
-// pageWith returns the page of the contract that has a heading, or else the first page.
-func pageWith(heading string) string {
-	const run = "protocol-run.md"
-	if text, err := reference.Pages.ReadFile(run); err == nil && strings.Contains(string(text), "# "+heading+"\n") {
-		return run
-	}
-	return "protocol.md"
 }
 
 // anchor returns the anchor of a heading, as GitHub generates it.

@@ -30,7 +30,7 @@ type Finding struct {
 	Want   string `json:"want"`
 	Got    string `json:"got,omitempty"` // unless OK: the actual behaviour, or why it was not tried
 	// Page is what specifies the behaviour: a name in the .proto files, such as Bank.Submit, or a
-	// heading in docs/reference/protocol.md or docs/reference/protocol-run.md.
+	// heading in docs/reference/protocol.md.
 	Page string `json:"page"`
 	// Whose says whose mistake it is, if the nodes are served by an adapter.
 	Whose string `json:"whose,omitempty"`
