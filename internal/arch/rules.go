@@ -26,7 +26,7 @@ var (
 		"client/input/condition", "client/input/course", "client/input/faults", "client/input/outcome", "client/input/owners",
 		"client/input/legacy", "client/input/rowkind", "client/input/setting", "client/input/testset", "client/input/traffic",
 		"client/nodes/failover", "client/nodes/progress",
-		"client/console/handout", "client/console/recipe", "client/console/screen", "client/console/settle",
+		"client/console/handout", "client/console/recipe", "client/console/emulator", "client/console/settle",
 		"client/console/transcript", "client/console/trust",
 		"client/bench/cost", "client/bench/pace", "client/bench/peak",
 		"client/explore/schedule", "client/grade/score",

@@ -6,8 +6,8 @@ import (
 
 	"github.com/creack/pty"
 
+	"paxbank/client/console/emulator"
 	"paxbank/client/console/operator"
-	"paxbank/client/console/screen"
 	"paxbank/client/console/supervisor"
 	"paxbank/client/support/sandbox"
 )
@@ -33,7 +33,7 @@ func (h *host) OpenTerminal(bool) (operator.Device, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := pty.Setsize(ours, &pty.Winsize{Rows: screen.Rows, Cols: screen.Columns}); err != nil {
+	if err := pty.Setsize(ours, &pty.Winsize{Rows: emulator.Rows, Cols: emulator.Columns}); err != nil {
 		return nil, errors.Join(err, ours.Close(), theirs.Close())
 	}
 	return &terminal{ours, theirs, h}, nil

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"strings"
 
-	"paxbank/client/console/screen"
+	"paxbank/client/console/emulator"
 )
 
 // bookmark is a place in the text of a terminal. A plain offset would not do, because a program may draw its last rows
@@ -15,7 +15,7 @@ type bookmark struct {
 }
 
 func bookmarkAtEnd(text []byte) bookmark {
-	const longest = 4 * screen.Columns // of a row that is drawn again
+	const longest = 4 * emulator.Columns // of a row that is drawn again
 	tail := max(0, len(text)-longest)
 	row := tail + bytes.LastIndexByte(text[tail:], '\n') + 1
 	return bookmark{row, string(text[row:])}

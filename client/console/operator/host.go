@@ -9,7 +9,7 @@ import (
 
 	"github.com/creack/pty"
 
-	"paxbank/client/console/screen"
+	"paxbank/client/console/emulator"
 	"paxbank/client/console/supervisor"
 	"paxbank/client/support/sandbox"
 )
@@ -66,7 +66,7 @@ func (s system) OpenTerminal(silent bool) (Device, error) {
 	if err != nil {
 		return nil, fmt.Errorf("a pseudo-terminal cannot be opened: %w", err)
 	}
-	err = pty.Setsize(ours, &pty.Winsize{Rows: screen.Rows, Cols: screen.Columns})
+	err = pty.Setsize(ours, &pty.Winsize{Rows: emulator.Rows, Cols: emulator.Columns})
 	if err == nil && silent {
 		quiet := exec.Command("stty", "-echo")
 		quiet.Stdin = theirs

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/console/screen"
+	"paxbank/client/console/emulator"
 	"paxbank/client/console/transcript"
 	"paxbank/client/input/testset"
 	"paxbank/client/support/sandbox"
@@ -28,7 +28,7 @@ type processes struct {
 }
 
 func newProcesses(o *Options, w *workspace, down *downNodes) *processes {
-	return &processes{options: o, workspace: w, down: down, client: &terminal{screen: screen.New()}, printed: make(chan struct{}, 1)}
+	return &processes{options: o, workspace: w, down: down, client: &terminal{screen: emulator.New()}, printed: make(chan struct{}, 1)}
 }
 
 func (p *processes) openHost(step sandbox.Step) (err error) {

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"paxbank/client/console/screen"
+	"paxbank/client/console/emulator"
 	"paxbank/client/console/transcript"
 	"paxbank/client/support/sandbox"
 )
@@ -51,7 +51,7 @@ type terminal struct {
 	offset int64
 
 	mu         sync.Mutex // guards all that follows
-	screen     *screen.Screen
+	screen     *emulator.Screen
 	log        *logFile  // or nil
 	firstLine  int       // of the screen in the log
 	active     time.Time // when the text last grew, or something was typed
@@ -69,7 +69,7 @@ type terminal struct {
 // newTerminal returns a terminal without a process, also if its log cannot be opened.
 func newTerminal(name, node string, o *Options, notify chan<- struct{}) (t *terminal, err error) {
 	t = &terminal{name: name, node: node, notify: notify, timed: o.Timed && name == clientName}
-	t.screen, t.firstLine, t.active = screen.New(), 1, time.Now()
+	t.screen, t.firstLine, t.active = emulator.New(), 1, time.Now()
 	if o.Logs != "" {
 		t.log, t.firstLine, err = openLog(o.Logs, name, o.Note)
 	}

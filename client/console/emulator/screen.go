@@ -1,7 +1,7 @@
-// Package screen turns what a program writes to a terminal into the text that a person sees, and answers the
+// Package emulator turns what a program writes to a terminal into the text that a person sees, and answers the
 // program's queries. It is pure.
 //
-//	s := screen.New()
+//	s := emulator.New()
 //	change := s.Write(output)
 //	send(change.Reply)
 //	read(s.Text())
@@ -12,7 +12,7 @@
 // Escape sequences are parsed by charmbracelet/x/ansi. A full emulator keeps a grid of cells, which takes a fraction
 // of a megabyte of log lines in a second. Here plain text is only appended, and rows become cells only while the
 // cursor is in them.
-package screen
+package emulator
 
 import (
 	"bytes"
