@@ -25,12 +25,20 @@ A submission that waits has no score until you [set one](grading.md#setting-a-sc
 
 ` + "The party in brackets is the one that may have caused the reason. `all-waiting` does not decide the reasons with a `*`.\n"
 
+var headings = map[Effect]string{
+	LostOnNodes:   "A set without a verdict is lost on nodes, and a console waits",
+	Waits:         "The score waits",
+	WaitsIfEarned: "The score waits unless it is 0",
+	WaitsIfLost:   "The score waits if points are lost",
+	Final:         "The score stands, and the class page names the reason",
+}
+
 // pageOfReasons lists the reasons under their effects, in the order of the table.
 func pageOfReasons() string {
 	var effects []string
 	lines := map[string]string{}
 	for _, m := range Reasons {
-		effect := fmt.Sprint(m.Effect)
+		effect := headings[m.Effect]
 		if !slices.Contains(effects, effect) {
 			effects = append(effects, effect)
 		}
@@ -40,7 +48,7 @@ func pageOfReasons() string {
 
 	page := pageIntroduction
 	for _, effect := range effects {
-		page += "\n## The score: " + effect + "\n\n" + lines[effect]
+		page += "\n## " + effect + "\n\n" + lines[effect]
 	}
 	return page
 }
