@@ -141,7 +141,8 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, f *testFile, impl harn
 		o.Progress = progressTo(d.stderr) // nothing may overwrite a prompt
 	}
 	o.After, o.EndsAtFailure = x.after, c.Watch || c.FailFast
-	o.Overlap = !c.NoOverlap && !c.prints("timeline") // timelines are asked of the nodes after a set
+	o.AsksNodes = c.prints("timeline")
+	o.Overlap = !c.NoOverlap && !o.AsksNodes
 	f.result, err = harness.Run(ctx, p, o)
 	if c.JSON || watch.Outdated(ctx) {
 		return err

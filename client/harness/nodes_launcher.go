@@ -184,7 +184,7 @@ func (l *bankLauncher) runnerOptions() runner.Options {
 		Schema:     o.Schema.Clone(), // decodes the messages between the nodes, for diagrams
 
 		// A user may still look at attached nodes, or at the bank between two sets.
-		EndsWithReset: !l.plan.KeepState && !o.Attach && !o.asksBeforeEachSet(),
+		EndsWithReset: !l.plan.KeepState && !o.Attach && !o.asksBeforeEachSet() && !o.AsksNodes,
 
 		// What the bank is allowed to do.
 		Nudge:               lenientRules, // it may then need a read to prompt an election or a catch-up

@@ -44,6 +44,8 @@ type Options struct {
 	// Overlap lets later sets start early on further copies of the bank while a set waits, where that is safe. Sets are
 	// still reported in order. The hook After then gets no runner, and Processes and Restore are called concurrently.
 	Overlap bool
+	// AsksNodes says that the hook After asks the nodes about the set. No set then ends with a reset.
+	AsksNodes bool
 	// EndsAtFailure says that the hook After ends the run at the first set that does not pass. Later sets that have
 	// started early are then left out of merged.log.
 	EndsAtFailure bool
