@@ -139,7 +139,7 @@ func draw(seed uint64) *trial {
 			finish: oneOf(d, 0, 0, 13*s), status: oneOf(d, 0, 0, 4*s), stall: oneOf(d, 0, 0, 7*s), queue: oneOf(d, 0, s/4),
 		}
 		if x.stall > 0 {
-			x.vote = 4600 * time.Millisecond // a bank that stalls after every reset needs a timeout that bears it
+			x.vote = x.stall + s // a bank that stalls after every reset is right only if its timeout outlasts the stall
 		}
 	}
 	midflight := d.IntN(2 * setsOfTrial)
