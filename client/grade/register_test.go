@@ -141,7 +141,6 @@ func TestRosterFollowsTheClass(t *testing.T) {
 	expect := func(c *gradebook.Class, roster, printed string) {
 		t.Helper()
 		var out strings.Builder
-		out.WriteString(strings.Join(c.Kept, "\n"))
 		if got := testenv.ReadFile(t, c.Dir, gradebook.RosterFile); got != roster || c.PrintRoster(&out) != nil || !strings.Contains(out.String(), printed) {
 			t.Errorf("%q, want %q; want %q in%s", got, roster, printed, &out)
 		}
@@ -151,7 +150,13 @@ func TestRosterFollowsTheClass(t *testing.T) {
 	confirmed := strings.Replace(testenv.ReadFile(t, o.Dir, gradebook.ConfirmedFile), `# "r_okafor"`, `"r_okafor"`, 1)
 	gradetest.Write(t, o.Dir, gradetest.Files{gradebook.ConfirmedFile: confirmed, gradebook.RosterFile: "edited"})
 	gradetest.Write(t, k.dir, gradetest.Files{"scores.yaml": "r_okafor: {score: 7, reason: shown}"})
-	expect(k.grade(t.Context(), k.options()), "Login,Lab\nann,0\nokafor,7\n", "kept as roster.1.csv")
+	var notes []string
+	again := k.options()
+	again.Note = func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
+	expect(k.grade(t.Context(), again), "Login,Lab\nann,0\nokafor,7\n", "Roster with 2 of 2")
+	if said := strings.Join(notes, "\n"); !strings.Contains(said, "kept as roster.1.csv") {
+		t.Errorf("it said %q", said)
+	}
 	expect(k.collect(), "Login,Lab\nann,0\nokafor,7\n", "Roster with 2 of 2")
 	if testenv.ReadFile(t, o.Dir, gradebook.ConfirmedFile) != confirmed || testenv.ReadFile(t, o.Dir, "roster.1.csv") != "edited" {
 		t.Error("what staff wrote was changed")
