@@ -304,6 +304,7 @@ func asPrinted(onNodes *record.Set, f flaw) record.Set {
 		second = transfer
 		second.From, second.To, second.Text = transfer.To, transfer.From, "back"
 		set.StartBalances = map[int64]int64{transfer.From: 7, transfer.To: 13}
+		set.Console.Stale = map[string]map[int64][2]int64{} // without it, a regrade takes the balances from the set before
 	}
 	set.Set.Commands = []testset.Command{transfer, second}
 	return set
