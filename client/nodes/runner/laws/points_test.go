@@ -33,6 +33,7 @@ type contestant struct {
 	name   string
 	strict bool
 	kept   bool // balances; each set is then worth one point
+	order  string
 	pace
 	locking
 }
@@ -93,7 +94,10 @@ func contestants() []contestant {
 	lenient("lock-without-funds", locking{mistake: keepsLockWithoutFunds, abortsAtLock: true, readsSkipLocks: true}, "counts", "bare")
 	lenient("receiver-stays-locked", locking{mistake: keepsReceiverLocked, abortsAtLock: true, readsSkipLocks: true}, "counts", "bare")
 	lenient("credits-twice", locking{mistake: creditsTwice}, "counts")
-	add(contestant{name: "slow-and-credits-twice", pace: pace{election: 35 * s}, locking: locking{mistake: creditsTwice}}, "counts")
+	// Commands that are sent together would time out at the same instant, and chance would give one the stuck check.
+	add(contestant{
+		name: "slow-and-credits-twice", order: setting.Serial, pace: pace{election: 35 * s}, locking: locking{mistake: creditsTwice},
+	}, "counts")
 	lenient("votes-no", locking{mistake: votesNo}, "counts", "bare")
 	return all
 }
@@ -134,7 +138,7 @@ func TestTableOfPoints(t *testing.T) {
 
 // play runs a shipped test set on the bank, and returns a row for each set. A right bank must pass them all.
 func (c contestant) play(t *testing.T, name string) (rows string) {
-	x := &trial{shipped: name, kept: c.kept, rules: setting.Lenient, pace: c.pace, habits: habits{locking: &c.locking}}
+	x := &trial{shipped: name, kept: c.kept, order: c.order, rules: setting.Lenient, pace: c.pace, habits: habits{locking: &c.locking}}
 
 	// A request takes an odd time, so that it never ends at the same instant as a poll, where chance would order the two.
 	x.queue = 37 * time.Microsecond
