@@ -196,19 +196,16 @@ func (s *starter) describeUnexpectedLeaders() (descriptions []string) {
 func (s *starter) connectLiveNodes(ctx context.Context) error {
 	set := s.record.set
 	shouldBeLive := func(id string) bool { return slices.Contains(set.Live, id) }
-	toSwitch := s.nodes.where(func(id string) bool { return shouldBeLive(id) != s.nodes.live[id] })
 
 	s.proxy.blockMessagesOf(s.nodes.where(func(id string) bool { return !shouldBeLive(id) }))
 	s.proxy.startWatchingPorts() // if the nodes open another port from now on, the set begins again
 
-	err := callNodes(ctx, toSwitch, statusTimeout, func(ctx context.Context, _ int, id string) error {
-		return s.control.callSetLive(ctx, id, shouldBeLive(id))
-	})
-	if err != nil {
-		return err
-	}
-	for _, id := range toSwitch {
-		s.control.markLive(id, shouldBeLive(id))
+	// Those that leave go first. Together with those that come, they could form a majority that neither set has.
+	for _, live := range []bool{false, true} {
+		toSwitch := s.nodes.where(func(id string) bool { return shouldBeLive(id) == live && s.nodes.live[id] != live })
+		if err := s.setLive(ctx, toSwitch, live); err != nil {
+			return err
+		}
 	}
 
 	// With kept balances, the leader of the previous set may be among the nodes that are not live now.
@@ -226,6 +223,21 @@ func (s *starter) connectLiveNodes(ctx context.Context) error {
 
 	s.record.note(set.Set.Line, "live: %s", strings.Join(set.Live, " "))
 	return s.roster.sendAtStartOfSet(ctx)
+}
+
+// setLive connects or disconnects some nodes, all at the same time.
+func (s *starter) setLive(ctx context.Context, ids []string, live bool) error {
+	err := callNodes(ctx, ids, statusTimeout, func(ctx context.Context, _ int, id string) error {
+		return s.control.callSetLive(ctx, id, live)
+	})
+	if err != nil {
+		return err
+	}
+
+	for _, id := range ids {
+		s.control.markLive(id, live)
+	}
+	return nil
 }
 
 // startWithKeptBalances prepares the bank for a set that continues with the balances of the previous set. It lets the

@@ -84,6 +84,7 @@ type modelCluster struct {
 	elected, finished, queued time.Time
 	firstUsed, lastVote       time.Time
 	ballot                    int
+	hadMajority               bool // at any instant since the reset
 }
 
 type modelNode struct {

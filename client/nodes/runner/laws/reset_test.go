@@ -35,3 +35,20 @@ func TestTheSetThatLeavesBalancesBehindFails(t *testing.T) {
 		})
 	}
 }
+
+func TestTheChangeOfLiveNodesBetweenSetsMakesNoMajority(t *testing.T) {
+	var sets []drawnSet
+	for i := range 30 {
+		onlyNodeOfC1 := []string{"n1", "n2", "n3"}[i%3]
+		sets = append(sets, drawnSet{live: []string{onlyNodeOfC1, "n4", "n5"}, commands: []string{"(4, 5, 1)"}})
+	}
+
+	x := &trial{kept: true, sets: sets}
+	x.before = func(set int, bank *modelBank) {
+		defer bank.enter()()
+		if bank.clusters[0].hadMajority {
+			t.Errorf("c1 has had a majority before set %d", set)
+		}
+	}
+	x.run(t)
+}

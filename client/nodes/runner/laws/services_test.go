@@ -30,6 +30,7 @@ func (n *modelNode) Configure(_ context.Context, q *pb.ConfigureRequest) (*pb.Co
 func (n *modelNode) SetLive(_ context.Context, q *pb.SetLiveRequest) (*pb.SetLiveReply, error) {
 	defer n.bank.enter()()
 	n.live = q.Live
+	n.cluster.hadMajority = n.cluster.hadMajority || n.canLead()
 	return &pb.SetLiveReply{WantsRoster: n.bank.adapter}, nil
 }
 
