@@ -17,7 +17,6 @@ import (
 	"paxbank/client/grade/suite"
 	"paxbank/client/grade/worker"
 	"paxbank/client/judge/result"
-	"paxbank/client/support/sandbox"
 	"paxbank/client/support/textfmt"
 )
 
@@ -162,7 +161,7 @@ func (r *runEvents) disturbance(err error) error {
 
 // wasKilled reports whether a signal has ended a process of the run, at its start or in a set.
 func (r *runEvents) wasKilled() bool {
-	return sandbox.NamesKill(r.run.Note) || slices.ContainsFunc(r.run.Sets, func(set score.SetRun) bool { return set.Killed })
+	return r.killedAtStart || slices.ContainsFunc(r.run.Sets, func(set score.SetRun) bool { return set.Killed })
 }
 
 func isFailed(set score.SetRun) bool { return set.Verdict == result.Fail }

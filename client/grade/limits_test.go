@@ -128,7 +128,7 @@ func TestANodeThatTheKernelKillsForMemoryLosesNoPoints(t *testing.T) {
 			if want != "" {
 				kills++
 			}
-			return &worker.End{Nodes: "n1 ended (signal: killed)", Ended: true}, nil
+			return &worker.End{Nodes: "n1 ended (signal: killed)", Ended: true, Killed: true}, nil
 		}
 		if r := find(t, k.grade(t.Context(), o), "ann").Sections[0]; r.Reason() != want || (r.Score == nil) != (want != "") {
 			t.Errorf("%s: %+v", name, r)

@@ -130,6 +130,7 @@ func (s *submission) execute(ctx context.Context, j *worker.Job, events *runEven
 	case !end.Stopped:
 		run.Measured, run.Order, run.Reference = end.Measured, end.Order, end.Reference
 		run.Note, run.NodesFailed = textfmt.OneLine(end.Nodes), end.Nodes != ""
+		events.killedAtStart = end.Killed
 		run.NotSearched, run.Untested = end.NotSearched, end.Untested
 		run.Setting = textfmt.OneLine(end.Setting)
 		s.conditions.Containment = end.Containment
@@ -181,6 +182,8 @@ type runEvents struct {
 	confirming  bool
 	began       time.Time
 	undisturbed int // the number of sets that ended before any disturbance
+	// killedAtStart: a signal has ended a process that was being started, so the run has ended.
+	killedAtStart bool
 }
 
 func (r *runEvents) receive(e *worker.Event) {

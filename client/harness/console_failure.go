@@ -10,6 +10,7 @@ import (
 	"paxbank/client/console/operator"
 	"paxbank/client/console/transcript"
 	"paxbank/client/record"
+	"paxbank/client/support/exit"
 	"paxbank/client/support/sandbox"
 )
 
@@ -43,15 +44,15 @@ func (s *consoleSet) recordFailure(err error) {
 	}
 
 	crash, serverCrashed := errors.AsType[*operator.CrashError](err)
-	exit, clientExited := errors.AsType[*operator.EndedError](err)
+	ended, clientExited := errors.AsType[*operator.EndedError](err)
 	noPrompt, promptIsMissing := errors.AsType[missingPromptError](err)
 	switch {
 	case serverCrashed:
 		console.Crashed = crash.Process
 		console.Exit = string(crash.How)
 		console.End = crash.End
-	case clientExited && exit.How != sandbox.Success:
-		console.Exit = string(exit.How)
+	case clientExited && ended.How != sandbox.Success:
+		console.Exit = string(ended.How)
 	case promptIsMissing:
 		text := noPrompt.Reason()
 		if s.run.Outlasted() {
@@ -62,7 +63,7 @@ func (s *consoleSet) recordFailure(err error) {
 	default:
 		// This is not held against the program. Untested says that paxbank could not type the set, or met a limit of
 		// its own.
-		console.Doubt = err.Error()
+		console.Doubt, console.DoubtExit = err.Error(), exit.Of(err)
 		console.Untested = isError[*operator.UntypedError](err) || isError[*operator.LimitError](err)
 	}
 }

@@ -109,6 +109,7 @@ func copyObservations(to, from *record.Set) {
 
 	to.Console.Doubt = cmp.Or(from.Console.Doubt, to.Console.Doubt)
 	to.Console.DoubtKind = from.Console.DoubtKind
+	to.Console.DoubtExit = from.Console.DoubtExit
 	to.Console.NoEffect = from.Console.NoEffect
 	to.Console.Untested = from.Console.Untested
 }

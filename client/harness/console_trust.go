@@ -9,6 +9,7 @@ import (
 	"paxbank/client/console/operator"
 	"paxbank/client/console/trust"
 	"paxbank/client/record"
+	"paxbank/client/support/exit"
 )
 
 // This file decides after each set whether paxbank has operated a student's client program correctly. paxbank types and
@@ -37,6 +38,7 @@ func (s *consoleSource) executeUntilTrusted(ctx context.Context, position int, p
 		s.storeUncounted(set, discardedBeforeCalibration)
 		if err := s.restartFor(ctx, position); err != nil {
 			set.record.Console.Doubt, set.record.Console.DoubtKind = err.Error(), "" // why the output must not be judged
+			set.record.Console.DoubtExit = exit.Of(err)
 			set.failure = err
 			return set
 		}
@@ -125,8 +127,9 @@ func (s *consoleSource) completeRecord(ctx context.Context, set *consoleSet, dec
 // withholdVerdict notes in the record of a set that it must not be judged, because the calibration has failed. The
 // set is then not repeated, even if load has slowed it down.
 func (s *consoleSource) withholdVerdict(set *consoleSet) {
-	whyFailed := s.operator.Fault().String()
-	set.record.Console.Doubt = "not judged, since the description fails its calibration; " + whyFailed
+	whyFailed := s.operator.Fault()
+	set.record.Console.Doubt = "not judged, since the description fails its calibration; " + whyFailed.String()
+	set.record.Console.DoubtExit = whyFailed.Exit
 	set.record.Console.DoubtKind = ""
 	if set.interference == wasHeldUp {
 		set.ignoreLoad() // a repetition would not be judged either

@@ -62,6 +62,8 @@ type Console struct {
 	Doubt string `json:"doubt,omitzero"`
 	// DoubtKind is set if the description is not why.
 	DoubtKind DoubtKind `json:"doubt_kind,omitzero"`
+	// DoubtExit is how a process has ended, if that is why.
+	DoubtExit string `json:"doubt_exit,omitzero"`
 	// Untested: the reason for Doubt is a limit of paxbank.
 	Untested bool `json:"untested,omitzero"`
 	// Performance is what the program says of its own speed.
@@ -71,7 +73,7 @@ type Console struct {
 	// Outlasted is the description's `deadline`, if the set took longer. With kept balances it may still
 	// have ended and be judged.
 	Outlasted time.Duration `json:"outlasted_ns,omitzero"`
-	// WaitRanOut is the description's `deadline`, if paxbank has waited that long for pending transfers in vain.
+	// WaitRanOut is the description's `deadline`, if transfers were still pending after a wait of that length.
 	WaitRanOut time.Duration `json:"wait_ran_out_ns,omitzero"`
 	// AtLimit: with kept balances, the program has not answered although paxbank waited as long as it ever does.
 	AtLimit bool `json:"at_limit,omitzero"`

@@ -437,6 +437,9 @@ type AuditRead struct {
 	ByBank bool
 }
 
+// KilledBySet is the Err of a node that the test set has killed.
+const KilledBySet = "killed by the test set"
+
 // Node is the state that one node reported at the end of a set. Missing parts are
 // nil.
 type Node struct {

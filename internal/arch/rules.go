@@ -22,7 +22,7 @@ var (
 	// pure are all pure packages. Those outside of the core use time.Duration, and libraries such as gocsv.
 	pure = slices.Concat(core, []string{
 		"client/record/...", "client/judge/...",
-		"client/support/crashlog", "client/support/lists", "client/support/textfmt",
+		"client/support/crashlog", "client/support/exit", "client/support/lists", "client/support/textfmt",
 		"client/input/condition", "client/input/course", "client/input/faults", "client/input/outcome", "client/input/owners",
 		"client/input/legacy", "client/input/rowkind", "client/input/setting", "client/input/testset", "client/input/traffic",
 		"client/nodes/failover", "client/nodes/progress",

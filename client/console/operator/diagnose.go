@@ -38,7 +38,7 @@ func Diagnose(ctx context.Context, o Options, c *transcript.Calibration) (*Trial
 		}
 		if further == nil && trial.Seen.Parts == nil && changed.Seen.Parts != nil && changed.Fault != nil {
 			reason := fmt.Sprintf("%s\nWith `%s` it runs a set. Something else is wrong too: %s", trial.Fault.Reason, change.Text, changed.Fault.Reason)
-			further = &transcript.Fault{Field: change.Field, Reason: reason}
+			further = &transcript.Fault{Field: change.Field, Reason: reason, Exit: trial.Fault.Exit}
 		}
 		if field := "`" + change.Field + "`"; !slices.Contains(fields, field) {
 			fields = append(fields, field)

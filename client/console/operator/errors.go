@@ -37,6 +37,9 @@ func (e *EndedError) Error() string {
 	return e.Reason() + lastWords(e.End)
 }
 
+// Exit returns how the program has ended.
+func (e *EndedError) Exit() string { return string(e.How) }
+
 // Reason is the error without the text on the screen.
 func (e *EndedError) Reason() string {
 	return fmt.Sprintf("the program ended (%s) before %s", e.How, e.For)
@@ -55,6 +58,9 @@ type CrashError struct {
 func (e *CrashError) Error() string {
 	return fmt.Sprintf("%s ended (%s)%s", e.Process, e.How, lastWords(e.End))
 }
+
+// Exit returns how the process has ended.
+func (e *CrashError) Exit() string { return string(e.How) }
 
 // Exited reports whether an error says that a process has ended.
 func Exited(err error) bool {

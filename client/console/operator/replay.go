@@ -10,6 +10,7 @@ import (
 
 	"paxbank/client/console/settle"
 	"paxbank/client/console/transcript"
+	"paxbank/client/support/exit"
 )
 
 // Replay runs some sets of a calibration once.
@@ -86,7 +87,7 @@ func (t *Trial) noteFault(s *Session, misread *transcript.Fault, err error) {
 }
 
 func (t *Trial) noteError(err error, clientStarted bool) {
-	t.Fault, t.Seen.Suspect = &transcript.Fault{Reason: err.Error()}, "start"
+	t.Fault, t.Seen.Suspect = &transcript.Fault{Reason: err.Error(), Exit: exit.Of(err)}, "start"
 	if blamed, has := errors.AsType[*fieldError](err); has {
 		t.Seen.Suspect = blamed.field
 	}

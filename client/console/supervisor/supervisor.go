@@ -73,6 +73,9 @@ type EndedError struct{ How sandbox.Result }
 
 func (e *EndedError) Error() string { return fmt.Sprintf("all processes ended (%s)", e.How) }
 
+// Exit returns how the sandbox has ended.
+func (e *EndedError) Exit() string { return string(e.How) }
+
 // Start starts an empty sandbox. The step has no Args.
 func Start(step sandbox.Step) (*Supervisor, error) {
 	self, err := os.Executable()

@@ -19,6 +19,8 @@ type Fault struct {
 	Reason string `json:"reason"`
 	// Works is the field with a value that makes the calibration pass, in YAML, or "".
 	Works string `json:"works,omitzero"`
+	// Exit is how a process has ended, if that is the reason.
+	Exit string `json:"exit,omitzero"`
 }
 
 func (f *Fault) String() string {

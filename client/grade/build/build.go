@@ -13,6 +13,7 @@ import (
 	"paxbank/client/grade/disk"
 	"paxbank/client/grade/machine"
 	"paxbank/client/grade/score"
+	"paxbank/client/support/exit"
 	"paxbank/client/support/sandbox"
 	"paxbank/client/support/shell"
 )
@@ -111,7 +112,7 @@ func (c *Copy) buildWithGate(ctx context.Context, args []string) (last buildRun,
 			return last, err
 		case last.Cause == sandbox.OutOfTime && last.shared && turn != machine.Exclusive:
 			turn = machine.Exclusive
-		case sandbox.NamesKill(string(last.Result)) && !killed:
+		case exit.IsKill(string(last.Result)) && !killed:
 			killed = true
 		case c.wantsBash(last.output):
 			c.withBash = true

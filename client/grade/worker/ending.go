@@ -2,19 +2,15 @@ package worker
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"paxbank/client/console/transcript"
 	"paxbank/client/record"
-	"paxbank/client/support/sandbox"
+	"paxbank/client/support/exit"
 	"paxbank/client/support/textfmt"
 )
-
-// exitStatus matches what stands before the last words of a node.
-var exitStatus = regexp.MustCompile(`^(exit status \w+): `)
 
 // ending returns End.Ending for the sets of a run.
 func ending(sets []record.Set) string {
@@ -25,7 +21,8 @@ func ending(sets []record.Set) string {
 		for _, id := range textfmt.SortedKeys(set.Crashed) {
 			if how := set.Crashed[id]; endedByItself(how) {
 				// how has the node's last words. Its log may go on with what it printed after it was started again.
-				return exitStatus.ReplaceAllString(how, "$1\n")
+				status, lastWords := exit.Split(how)
+				return strings.TrimSuffix(status+"\n"+lastWords, "\n")
 			}
 		}
 	}
@@ -43,13 +40,9 @@ func endedByItself(how string) bool { return how != "" && !strings.HasPrefix(how
 // wasKilled reports whether a process of a set was ended by a signal that may have come from outside.
 func wasKilled(set *record.Set) bool {
 	if c := set.Console; c != nil {
-		return sandbox.NamesKill(c.Exit) || sandbox.NamesKill(c.Doubt)
+		return exit.IsKill(c.Exit) || exit.IsKill(c.DoubtExit)
 	}
-	ends := slices.Collect(maps.Values(set.Crashed))
-	for _, problem := range set.Problems { // such as a node that did not come back
-		ends = append(ends, problem.Text)
-	}
-	return slices.ContainsFunc(ends, sandbox.NamesKill)
+	return slices.ContainsFunc(slices.Collect(maps.Values(set.Crashed)), exit.IsKill)
 }
 
 // exitDelay is how much later than the break of its connections the end of a node may be known.
@@ -59,12 +52,12 @@ const exitDelay = time.Second
 func (w *worker) nodeWasKilled(set *record.Set) bool {
 	end := time.Now().Add(exitDelay)
 	return w.nodes != nil && slices.ContainsFunc(set.Nodes, func(n record.Node) bool {
-		if !n.Live || n.Reachable || strings.HasPrefix(n.Err, "killed") { // by the test set
+		if !n.Live || n.Reachable || n.Err == record.KilledBySet {
 			return false
 		}
 		for w.nodes.Ended()[n.ID] == "" && time.Now().Before(end) {
 			time.Sleep(exitDelay / 100)
 		}
-		return sandbox.NamesKill(w.nodes.Ended()[n.ID])
+		return exit.IsKill(w.nodes.Ended()[n.ID])
 	})
 }

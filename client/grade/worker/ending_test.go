@@ -7,15 +7,28 @@ import (
 )
 
 func TestWhichEndsMayComeFromOutside(t *testing.T) {
-	for how, want := range map[string]bool{
-		"signal: killed": true, "signal: terminated": true, "exit status 137": true, "exit status 143": true,
-		"signal: segmentation fault": false, "signal: aborted": false, "exit status 1": false, "exit status 139": false,
-		"killed: used more than 512 MiB of memory": false, "signal: file size limit exceeded": false,
-	} {
-		for _, set := range []record.Set{{Crashed: map[string]string{"n1": how}}, {Console: &record.Console{Exit: how}}} {
+	for how, want := range map[string]bool{"signal: killed": true, "exit status 143": true, "exit status 1": false} {
+		for _, set := range []record.Set{
+			{Crashed: map[string]string{"n1": how}},
+			{Console: &record.Console{Exit: how}},
+			{Console: &record.Console{Doubt: "it has ended", DoubtExit: how}},
+		} {
 			if got := wasKilled(&set); got != want {
 				t.Errorf("%s: got %t", how, got)
 			}
+		}
+	}
+}
+
+func TestAProgramCannotClaimThatItWasKilled(t *testing.T) {
+	const claim = "my server got signal: killed"
+	for _, set := range []record.Set{
+		{Crashed: map[string]string{"n1": "exit status 1: " + claim}},
+		{Problems: []record.Problem{{Text: claim}}},
+		{Console: &record.Console{Doubt: claim}},
+	} {
+		if wasKilled(&set) {
+			t.Errorf("believed in %+v", set)
 		}
 	}
 }

@@ -37,6 +37,7 @@ import (
 	"paxbank/client/nodes/launch"
 	"paxbank/client/nodes/runner"
 	"paxbank/client/record"
+	"paxbank/client/support/exit"
 	"paxbank/client/support/invoked"
 	"paxbank/client/support/sandbox"
 )
@@ -99,6 +100,7 @@ type End struct {
 	Order    []int  // order of the sets, if it was randomised
 	Nodes    string // why nodes could not be started or reached
 	Ended    bool   // they ended by themselves, so this was no timeout
+	Killed   bool   // by a signal that may have come from outside
 	Error    string // fault of the grader
 	NoSpace  bool   // that fault is a full disk
 	// Ending is how a program has first ended by itself, with the end of its output; or "".
@@ -284,6 +286,7 @@ func (w *worker) runSets(ctx context.Context, e *End) error {
 		}
 	}
 	_, e.Ended = errors.AsType[*launch.EndedError](err)
+	e.Killed = exit.IsKill(exit.Of(err))
 	if e.Ended || operator.Exited(err) {
 		e.Ending = err.Error()
 	}

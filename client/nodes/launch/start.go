@@ -123,6 +123,9 @@ type EndedError struct {
 
 func (e *EndedError) Error() string { return e.text }
 
+// Exit returns how the process has ended.
+func (e *EndedError) Exit() string { return e.node.process.exitReason() }
+
 var errEnded = errors.New("the process ended")
 
 // timeoutError reports that a node was not ready in time.

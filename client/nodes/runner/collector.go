@@ -78,7 +78,7 @@ func (c *collector) readNodes(ctx context.Context) (reports []nodeReport, second
 		id := c.nodes.ids[i]
 		if c.nodes.killed[id] {
 			reports[i] = c.reader.emptyReport(id)
-			reports[i].state.Err = "killed by the test set"
+			reports[i].state.Err = record.KilledBySet
 			return
 		}
 

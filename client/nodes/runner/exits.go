@@ -54,5 +54,15 @@ func (m *exitMonitor) withCrashedNode(err error) error {
 	if id == "" {
 		return err
 	}
-	return fmt.Errorf("%w; the process of %s ended by itself (%s), see nodes/%s.log", err, id, reason, id)
+	return fmt.Errorf("%w; %w", err, &crashError{node: id, how: reason})
 }
+
+// crashError says that the process of a node has ended by itself.
+type crashError struct{ node, how string }
+
+func (e *crashError) Error() string {
+	return fmt.Sprintf("the process of %s ended by itself (%s), see nodes/%[1]s.log", e.node, e.how)
+}
+
+// Exit returns how the process has ended.
+func (e *crashError) Exit() string { return e.how }

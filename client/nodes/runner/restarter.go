@@ -5,9 +5,9 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 
 	"paxbank/client/nodes/rpc"
+	"paxbank/client/support/exit"
 	"paxbank/client/support/lists"
 )
 
@@ -72,9 +72,10 @@ func (r *restarter) restart(ctx context.Context, ids ...string) error {
 	defer stopPrompting()
 
 	addresses := make([]string, len(ids))
-	err := rpc.Each(ids, func(i int, id string) (err error) {
-		addresses[i], err = r.processes.Restart(ctx, id)
-		return err
+	errs := make([]error, len(ids))
+	err := rpc.Each(ids, func(i int, id string) error {
+		addresses[i], errs[i] = r.processes.Restart(ctx, id)
+		return errs[i]
 	})
 
 	for i, id := range ids {
@@ -83,7 +84,7 @@ func (r *restarter) restart(ctx context.Context, ids ...string) error {
 			switchErr := r.switchToNewProcess(ctx, id, addresses[i])
 			err = cmp.Or(err, switchErr) // the first error is kept
 		} else {
-			r.noteFailedRestart(id)
+			r.noteFailedRestart(id, errs[i])
 		}
 	}
 	return err
@@ -91,10 +92,10 @@ func (r *restarter) restart(ctx context.Context, ids ...string) error {
 
 // noteFailedRestart handles a node that the set had killed, and whose new process has ended by itself. That is a crash
 // and not the end that the set asked for, so the node must no longer count as killed.
-func (r *restarter) noteFailedRestart(id string) {
-	// If no new process was started at all, the last exit is still the kill of the old one.
-	endedByKill := strings.HasPrefix(r.processes.Ended()[id], "signal: killed")
-	if r.nodes.killed[id] && !endedByKill {
+func (r *restarter) noteFailedRestart(id string, err error) {
+	// After any other error, the last exit is still a kill by paxbank.
+	endedByItself := exit.Of(err) != ""
+	if r.nodes.killed[id] && endedByItself {
 		r.nodes.forgetExit(id) // so exitMonitor takes the exit for a new one, and records it as a crash
 	}
 }

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"sync"
@@ -64,6 +65,19 @@ func TestNodesThatASetLeftDeadStartSideBySide(t *testing.T) {
 		}
 		if !slices.Equal(restarted, dead) || len(res.Problems) > 0 || res.Calls[0].Outcome != outcome.Committed {
 			t.Errorf("kept state %t: restarted %v, problems %v, outcome %s", keep, restarted, res.Problems, res.Calls[0].Outcome)
+		}
+	}
+}
+
+func TestARestartThatEndsByItselfIsACrash(t *testing.T) {
+	for isCrash, err := range map[bool]error{
+		true:  &crashError{node: "n2", how: "signal: killed"},
+		false: errors.New("not ready, so it got signal: killed"),
+	} {
+		nodes := &nodeStates{killed: map[string]bool{"n2": true}, exited: map[string]bool{"n2": true}}
+		(&restarter{nodes: nodes}).noteFailedRestart("n2", err)
+		if isNewExit := !nodes.exited["n2"]; isNewExit != isCrash {
+			t.Errorf("%v: counts as a new exit: %t", err, isNewExit)
 		}
 	}
 }

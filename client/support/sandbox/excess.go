@@ -1,7 +1,6 @@
 package sandbox
 
 import (
-	"regexp"
 	"sync/atomic"
 
 	"paxbank/client/support/procgroup"
@@ -27,9 +26,3 @@ func OverMemory(limits procgroup.Limits) Result {
 }
 
 func killedFor(excess string) Result { return Result("killed: " + excess) }
-
-// kill matches the signals that people and systems send to end a process, also as a shell reports them.
-var kill = regexp.MustCompile(`signal: (hangup|interrupt|killed|terminated)|exit status (129|130|137|143)\b`)
-
-// NamesKill reports whether a text has the exit status of a process that a signal has ended which no crash or limit causes.
-func NamesKill(text string) bool { return kill.MatchString(text) }
