@@ -71,7 +71,7 @@ func (c *Command) cost(ctx context.Context, env Env, p *plan) (int, error) {
 		show = result.json
 	}
 	if env.Dir != "" {
-		err = writeFiles(env.Dir, []file{{"cost.txt", result.print}, {"cost.json", result.json}})
+		err = writeFiles(env.Dir, result.files())
 	}
 	if err := errors.Join(err, show(env.Stdout)); err != nil {
 		return exitInternal, err

@@ -8,7 +8,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"paxbank/client/bench/cost"
 	"paxbank/client/bench/workload"
@@ -30,6 +29,8 @@ type costResult struct {
 	Transfers    []transferCost      `json:"transfers"` // by kind
 	Idle         cost.Figures        `json:"idle_per_s"`
 	Thresholds   []threshold         `json:"thresholds,omitempty"`
+
+	audited string // the verdict without the thresholds
 }
 
 // transferCost is the cost of one kind of transfer, with the latencies from which its delays follow.
@@ -129,6 +130,7 @@ func (l *costLimit) verdict(got *cost.Range) string {
 
 // check adds the thresholds to the result and its verdict.
 func (r *costResult) check(limits []costLimit) {
+	r.audited = r.Verdict
 	for _, l := range limits {
 		f := r.Transfers[l.kind].Bank
 		got := map[string]*cost.Range{"delays": f.Delays, "messages": f.Messages, "bytes": f.Bytes}[l.figure]
@@ -148,41 +150,3 @@ func rangeText(r *cost.Range) string {
 }
 
 func (r *costResult) json(w io.Writer) error { return writeJSON(w, r) }
-
-func (r *costResult) print(w io.Writer) error {
-	var costs, timings [][]string
-	var closing []string
-	for _, t := range r.Transfers {
-		costs = append(costs, []string{kindLabels[t.Kind], rangeText(t.Bank.Delays), rangeText(t.Specified.Delays),
-			rangeText(t.Bank.Messages), rangeText(t.Specified.Messages), rangeText(t.Bank.Bytes)})
-		closing = append(closing, rangeText(t.Bank.Delays)+" "+kindLabels[t.Kind])
-		for _, at := range t.Timings {
-			if at.Transfers < cost.MinSamples {
-				continue
-			}
-			delay := time.Duration(at.DelayMicros) * time.Microsecond
-			timings = append(timings, []string{kindLabels[t.Kind], delay.String(), textfmt.Thousands(int64(at.Transfers)), textfmt.Latency(float64(at.FastestMicros))})
-		}
-	}
-	p := &printer{w: w}
-	p.line("%s", r.Setting)
-	p.table("Latency when each message between nodes is delayed",
-		[]string{"Transfer", ">Added delay", ">Transfers timed", ">Lowest latency"}, timings)
-	p.table("Cost of one transfer",
-		[]string{"Transfer", ">Message delays", ">Specified", ">Messages", ">Specified", ">Bytes"}, costs)
-	p.line("Message delays: how many messages between nodes the answer waits for, one after the other.")
-	p.line("Specified: what the specified protocol needs, for the column to its left.")
-	p.line("A range such as 9 to 10 means that the timings varied too much to tell.")
-	switch {
-	case r.Idle.Messages != nil:
-		p.line("Heartbeats are not counted above: %.0f messages and %s bytes a second.", r.Idle.Messages.Low, rangeText(r.Idle.Bytes))
-	case r.Idle.Bytes != nil:
-		p.line("Heartbeats are not counted above: %s bytes a second.\nMessages can be counted only if the nodes speak gRPC without TLS.", rangeText(r.Idle.Bytes))
-	}
-	p.table("Thresholds", thresholdHeader, thresholdRows(r.Thresholds))
-	for _, text := range r.Problems {
-		p.line("\n%s", text)
-	}
-	p.line("\n%s: message delays per transfer: %s", r.Verdict, strings.Join(closing, ", "))
-	return p.err
-}

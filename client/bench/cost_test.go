@@ -62,6 +62,19 @@ func TestCostThresholds(t *testing.T) {
 		if r.Verdict != c.verdict || r.Thresholds[0].Got != c.got {
 			t.Errorf("%+v: %s, got %s", c, r.Verdict, r.Thresholds[0].Got)
 		}
+
+		dir := t.TempDir()
+		if err := writeFiles(dir, r.files()); err != nil {
+			t.Fatal(err)
+		}
+		junit := testenv.ReadFile(t, dir, junitFile)
+		passes := !strings.Contains(junit, "<failure") && !strings.Contains(junit, "<error") && !strings.Contains(junit, "<skipped")
+		if passes != (c.verdict == Pass) || !strings.Contains(junit, `name="audit"`) {
+			t.Errorf("%+v: %s", c, junit)
+		}
+		if markdown := testenv.ReadFile(t, dir, MarkdownFile); !strings.Contains(markdown, "| "+c.got+" |") {
+			t.Errorf("%+v: %s", c, markdown)
+		}
 	}
 }
 

@@ -139,5 +139,5 @@ func Unmeasured(dir string) bool {
 		_, err := os.Stat(filepath.Join(dir, name))
 		return err == nil
 	}
-	return has(junitFile) && !slices.ContainsFunc([]string{"bench.json", "sweep.json", PageFile}, has)
+	return has(junitFile) && !slices.ContainsFunc([]string{"bench.json", "sweep.json", costFile, PageFile}, has)
 }

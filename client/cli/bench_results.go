@@ -24,15 +24,13 @@ func (c *benchCommand) folder() string {
 	return "bench"
 }
 
-func (c *benchCommand) writesJUnit() bool { return !c.Serve && c.Preset != "cost" }
-
 // makeDir makes the directory of the results, with a junit.xml that does not pass. So latest is not an earlier pass
 // even if this process is killed.
 func (c *benchCommand) makeDir() (err error) {
 	if c.dir, err = harness.RunDir(c.Results, c.folder(), time.Now()); err != nil {
 		return usage("%w", err)
 	}
-	if !c.writesJUnit() {
+	if c.Serve {
 		return nil
 	}
 	return bench.StoreUnmeasured(c.dir, "the benchmark has not come to its end")
@@ -41,7 +39,7 @@ func (c *benchCommand) makeDir() (err error) {
 // storeFailure records the error that has left the command without a result. The command ends with that error, so
 // further ones are not reported.
 func (c *benchCommand) storeFailure(cause error) {
-	if !c.writesJUnit() {
+	if c.Serve {
 		return
 	}
 	if c.dir == "" && exists(filepath.Join(c.Results, c.folder())) { // else there is no earlier result to replace
