@@ -104,6 +104,9 @@ func (w *world) checkFilesAfterKill(shard int) {
 		if checksum, gets := sent[who]; gets && checksum != crc32.ChecksumIEEE([]byte(w.text(dir, "submissions", who, report.HTMLFile))) {
 			w.fail("after a kill, the archive has an old report of %s", who)
 		}
+		if text, err := os.ReadFile(filepath.Join(dir, "submissions", who, report.GradescopeFile)); err == nil {
+			w.checkScoreForGradescope(g, string(text))
+		}
 	}
 }
 
@@ -136,12 +139,12 @@ func (w *world) checkSecrets(who, name, text string) {
 	}
 }
 
-func (w *world) checkReports(g *score.Grade, reports map[string]string) {
+func (w *world) checkScoreForGradescope(g *score.Grade, text string) {
 	var results struct {
 		Score *float64
 		Tests []struct{ Score float64 }
 	}
-	w.must(json.Unmarshal([]byte(reports[report.GradescopeFile]), &results))
+	w.must(json.Unmarshal([]byte(text), &results))
 	if results.Score == nil {
 		results.Score = new(0.0)
 		for _, test := range results.Tests {
@@ -151,6 +154,10 @@ func (w *world) checkReports(g *score.Grade, reports map[string]string) {
 	if g.Score != nil && *results.Score != *g.Score {
 		w.fail("%s has %v points, and %v in %s", g.Submission, *g.Score, *results.Score, report.GradescopeFile)
 	}
+}
+
+func (w *world) checkReports(g *score.Grade, reports map[string]string) {
+	w.checkScoreForGradescope(g, reports[report.GradescopeFile])
 	for _, name := range []string{report.MarkdownFile, report.HTMLFile} {
 		for i, r := range g.Sections {
 			points := fmt.Sprintf("%s of %v", score.Text(r.Score), r.Max)

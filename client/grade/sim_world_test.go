@@ -145,11 +145,15 @@ func (w *world) write(path string, apply func() error) error {
 	case w.pages:
 	case slices.Contains([]string{gradebook.WorkbookFile, gradebook.ClassPageFile, feedback.StaffFile, gradebook.MatchesFile}, name):
 		return nil
-	case name == report.HTMLFile, name == report.JUnitFile:
-		return os.WriteFile(path, nil, 0o644)
+	case name == report.HTMLFile:
+		_ = os.Remove(path) // it has the Markdown, which would look like an edit
 	case name == report.MarkdownFile:
 		w.must(apply())
-		return os.WriteFile(filepath.Join(filepath.Dir(path), report.HTMLFile), []byte(w.text(path)), 0o644)
+		text, err := os.ReadFile(path)
+		if err != nil {
+			return nil // it was removed
+		}
+		return os.WriteFile(filepath.Join(filepath.Dir(path), report.HTMLFile), text, 0o644)
 	}
 	return apply()
 }

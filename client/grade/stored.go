@@ -179,14 +179,32 @@ func (s *submission) save() error {
 	s.total(s.grade, s.last)
 	s.grade.Reports = 0
 	if s.announce != nil {
-		return s.announce(s.grade, func() error { return s.folder.Save(s.grade) })
+		return s.announce(s.grade, s.saveWithoutOldReports)
 	}
 	if gradebook.Replaces(s.grade, s.last) {
 		if err := s.suspendClass(); err != nil {
 			return err
 		}
 	}
+	return s.saveWithoutOldReports()
+}
+
+// saveWithoutOldReports first removes the reports if the score has changed, so that a kill cannot leave the old one there.
+func (s *submission) saveWithoutOldReports() error {
+	if s.last != nil && score.Text(s.grade.Score) != score.Text(s.last.Score) {
+		notes, err := feedback.Withdraw(s.folder.Dir)
+		s.noteEach(notes)
+		if err != nil {
+			return err
+		}
+	}
 	return s.folder.Save(s.grade)
+}
+
+func (s *submission) noteEach(notes []string) {
+	for _, note := range notes {
+		s.Note("%s: %s", escape.Text(s.grade.Submission), note)
+	}
 }
 
 // publish stores the grade with its reports, unless nothing has changed. The grade vouches for the reports only once
@@ -212,9 +230,7 @@ func (s *submission) publish() error {
 		notes = append(notes, report.RescueNote(s.folder.Rescued, disk.Shown(s.folder.Path(store.KeptDir))))
 		s.folder.Rescued = 0
 	}
-	for _, note := range notes {
-		s.Note("%s: %s", escape.Text(s.grade.Submission), note)
-	}
+	s.noteEach(notes)
 	if err != nil {
 		return err
 	}

@@ -79,8 +79,11 @@ func Update(file userfile.File, content []byte) (kept string, err error) {
 }
 
 func discard(file userfile.File) (kept string, err error) {
-	if kept, err = file.Keep(); err != nil {
-		return "", err
-	}
-	return kept, RemoveAll(file.Path)
+	err = Change(file.Path, func() error {
+		if kept, err = file.Keep(); err != nil {
+			return err
+		}
+		return os.RemoveAll(file.Path)
+	})
+	return kept, err
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -45,6 +46,21 @@ func Write(g *score.Grade, s *suite.Suite, dir string) (notes []string, err erro
 		file(report.GradescopeFile, report.Gradescope, shown), file(StaffFile, report.HTML, &forStaff),
 		file(report.HTMLFile, report.HTML, public), file(report.MarkdownFile, report.Markdown, public),
 		file(report.JUnitFile, report.JUnit, public))
+}
+
+// Withdraw removes the files that Write has written. The notes name the edited files that were kept.
+func Withdraw(dir string) (notes []string, err error) {
+	// report.html goes first, since its absence has all of them written again.
+	var outputs []disk.Output
+	for _, name := range []string{report.HTMLFile, report.GradescopeFile, StaffFile, report.MarkdownFile, report.JUnitFile} {
+		if _, err := os.Lstat(filepath.Join(dir, name)); err == nil {
+			outputs = append(outputs, disk.Output{Name: name})
+		}
+	}
+	if outputs == nil {
+		return nil, nil // the directory may not exist yet
+	}
+	return disk.Publish(dir, outputs...)
 }
 
 // Model converts the grade for package report. Sections that have not run yet have no
