@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"hash/crc32"
 	"maps"
 	"net"
 	"path"
@@ -30,6 +31,8 @@ type pace struct {
 	queue    time.Duration // for each request, in the order of arrival, even if its client has given up or a reset has come
 	unlock   time.Duration // in which item 5 cannot send after the first transfer of its cluster. Status shows no lock
 	lateLock time.Duration // a mistake: so long after its first transfer, a cluster takes a lock for good
+	// staggered: calls that are sent at the same instant arrive in a fixed order, which chance decides otherwise.
+	staggered bool
 }
 
 // habits are those of right banks that the reference server does not have.
@@ -117,7 +120,7 @@ func startModelBank(top *topology.Topology, p pace, h habits, seed uint64, log *
 		for i, member := range cluster.Nodes {
 			cluster.Nodes[i].Address = address(member.ID)
 			n := &modelNode{bank: b, cluster: c, id: member.ID, listener: bufconn.Listen(1 << 14)}
-			n.server = grpc.NewServer(log.interceptors(member.ID)...)
+			n.server = grpc.NewServer(append(log.interceptors(member.ID), grpc.ChainUnaryInterceptor(n.travel))...)
 			pb.RegisterBankServer(n.server, n)
 			pb.RegisterControlServer(n.server, n)
 			pb.RegisterInspectServer(n.server, n)
@@ -129,6 +132,23 @@ func startModelBank(top *topology.Topology, p pace, h habits, seed uint64, log *
 	}
 	b.reset(0)
 	return b
+}
+
+// travel delays a call to a staggered bank by less than 10 µs, which depend only on the node and on what is asked.
+func (n *modelNode) travel(ctx context.Context, q any, call *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
+	if !n.bank.staggered {
+		return handle(ctx, q)
+	}
+
+	key := n.id + call.FullMethod
+	switch q := q.(type) {
+	case *pb.TransactionRequest:
+		key += fmt.Sprint(q.Transfer.From, q.Transfer.To, q.Transfer.Amount)
+	case *pb.ReadRequest:
+		key += fmt.Sprint(q.Item)
+	}
+	time.Sleep(time.Duration(crc32.ChecksumIEEE([]byte(key)) % 10_000))
+	return handle(ctx, q)
 }
 
 func (b *modelBank) reset(epoch uint64) {

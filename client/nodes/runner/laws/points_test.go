@@ -141,7 +141,7 @@ func (c contestant) play(t *testing.T, name string) (rows string) {
 	x := &trial{shipped: name, kept: c.kept, order: c.order, rules: setting.Lenient, pace: c.pace, habits: habits{locking: &c.locking}}
 
 	// A request takes an odd time, so that it never ends at the same instant as a poll, where chance would order the two.
-	x.queue = 37 * time.Microsecond
+	x.queue, x.staggered = 37*time.Microsecond, true
 	c.voteDelay = 3 * time.Millisecond
 	if c.strict {
 		x.rules = setting.Strict
