@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -53,7 +54,9 @@ func (r *costResult) closing() string {
 	for _, t := range r.Transfers {
 		delays = append(delays, rangeText(t.Bank.Delays)+" "+kindLabels[t.Kind])
 	}
-	return r.Verdict + ": message delays per transfer: " + strings.Join(delays, ", ")
+	missed := slices.ContainsFunc(r.Thresholds, func(t threshold) bool { return t.Verdict == Fail })
+	cause := cmp.Or(when(r.audited == Fail, " (a check of the bank failed)"), when(missed, " (threshold missed)"))
+	return r.Verdict + cause + ": message delays per transfer: " + strings.Join(delays, ", ")
 }
 
 // sections returns the tables that are not empty.

@@ -63,6 +63,10 @@ func TestCostThresholds(t *testing.T) {
 			t.Errorf("%+v: %s, got %s", c, r.Verdict, r.Thresholds[0].Got)
 		}
 
+		if namesCause := strings.HasPrefix(r.closing(), "fail ("); namesCause != (c.verdict == Fail) {
+			t.Errorf("%+v: %s", c, r.closing())
+		}
+
 		dir := t.TempDir()
 		if err := writeFiles(dir, r.files()); err != nil {
 			t.Fatal(err)
