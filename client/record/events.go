@@ -3,6 +3,7 @@ package record
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"paxbank/client/input/testset"
 )
@@ -25,4 +26,18 @@ func (s *Set) Executed() map[int]*Event {
 		}
 	}
 	return executed
+}
+
+// HoldEnds tells a reader what happens at EndOfHold.
+const HoldEnds = "held messages are delivered"
+
+// EndOfHold returns the end of a hold, which is a time in which messages were kept back, that lies in the interval
+// (after, until]. found is false if no hold ended then.
+func (s *Set) EndOfHold(after, until time.Duration) (at time.Duration, found bool) {
+	for _, hold := range cmp.Or(s.Midflight, &Midflight{}).Holds {
+		if end := time.Duration(hold.End); after < end && end <= until {
+			return end, true
+		}
+	}
+	return 0, false
 }

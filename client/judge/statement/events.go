@@ -77,7 +77,7 @@ func faultRows(set *record.Set, executed map[int]*record.Event) (rows []row) {
 		at := event.At
 		endsHolds := false
 		if step.Until == testset.UntilIdle {
-			at, endsHolds = endOfHold(set, previous, event.At)
+			at, endsHolds = set.EndOfHold(previous, event.At)
 		}
 		previous = event.At
 
@@ -87,22 +87,14 @@ func faultRows(set *record.Set, executed map[int]*record.Event) (rows []row) {
 		changesSomething := !onlyWaits && !resendsOneTransfer && !wasSkippedByRunner
 		if changesSomething {
 			text := shortEventText(set.Topology, cmp.Or(event.Text, c.Text))
+			if endsHolds {
+				text = record.HoldEnds
+			}
 			rows = append(rows, row{kind: "fault", at: at, position: position, line: c.Line, text: text,
 				nodes: event.Nodes})
 		}
 	}
 	return rows
-}
-
-// endOfHold returns the end of a hold, which is a time in which messages were kept back, that lies in the interval
-// (after, until]. found is false if no hold ended then.
-func endOfHold(set *record.Set, after, until time.Duration) (at time.Duration, found bool) {
-	for _, hold := range cmp.Or(set.Midflight, &record.Midflight{}).Holds {
-		if end := time.Duration(hold.End); after < end && end <= until {
-			return end, true
-		}
-	}
-	return 0, false
 }
 
 // shortEventText shortens the text of a fault event. It replaces the list of all nodes of a cluster by the cluster's

@@ -187,7 +187,7 @@ func (m *midflightRunner) endPhaseAndExecute(ctx context.Context, command testse
 
 	switch command.Kind {
 	case testset.Wait:
-		m.record.noteExecuted(command, nil, "held messages are delivered")
+		m.record.noteExecuted(command, nil, "the wait has ended")
 	case testset.Move:
 		m.batches.run(ctx, m.sender.batchNumber, []testset.Command{command})
 	default:

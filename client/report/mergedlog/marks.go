@@ -25,7 +25,15 @@ func Marks(set *record.Set, blamed []int) (marks []Line) {
 		}
 		marks = append(marks, Line{At: at - set.Started, Text: text})
 	}
+	var previous time.Duration // when the last command has ended
 	for _, e := range set.Events {
+		if at, found := set.EndOfHold(previous, e.At); found && waitsUntilIdle(set, e) {
+			mark(at, e.Line, record.HoldEnds)
+		}
+		if e.CommandKind() != 0 {
+			previous = e.At
+		}
+
 		switch {
 		case e.Kind == record.Noted:
 			mark(e.At, 0, e.Text)
@@ -40,6 +48,13 @@ func Marks(set *record.Set, blamed []int) (marks []Line) {
 		}
 	}
 	return marks
+}
+
+// waitsUntilIdle reports whether an event is the end of a Wait(idle), which begins by releasing all holds.
+func waitsUntilIdle(set *record.Set, e record.Event) bool {
+	return e.CommandKind() == testset.Wait && slices.ContainsFunc(set.Set.Commands, func(c testset.Command) bool {
+		return c.Line == e.Line && c.Kind == testset.Wait && c.Step.Until == testset.UntilIdle
+	})
 }
 
 // isPause reports whether a line only lets time pass, which the times of the log show anyway.
