@@ -19,7 +19,7 @@ func (l *Ledger) blameTransfers(draft *draftStatement, s *suspects) {
 	mistakes := oneMistakePerTransfer(s.explanations)
 	// If only a read is wrong, nothing need be wrong with the transfer that it misses.
 	stateIsWrong := draft.wrong.read == nil
-	allCertain := true
+	allCertain, isGuess := true, false
 	for _, mistake := range mistakes {
 		var aborts []*request
 		if stateIsWrong && !s.shownByLog {
@@ -27,14 +27,18 @@ func (l *Ledger) blameTransfers(draft *draftStatement, s *suspects) {
 		}
 		needed := aborts == nil && l.isNeeded(mistake.side.transfer, draft, s)
 		draft.candidates = append(draft.candidates, lists.First(aborts, 1)...)
-		certain := needed && !l.logs.contradict(mistake, draft)
+		contradicted := l.logs.contradict(mistake, draft)
+		certain := needed && !contradicted
 		allCertain = allCertain && certain
+		if contradicted && !needed {
+			isGuess = true
+		}
 		draft.blames = append(draft.blames, blame{
 			request: mistake.side.transfer, effect: s.mismatch.effectOf(mistake),
 			needed: needed && stateIsWrong, certain: certain && stateIsWrong,
 		})
 	}
-	draft.notes = l.transferNotes(draft, s, mistakes, allCertain)
+	draft.notes = l.transferNotes(draft, s, mistakes, doubtInWords(allCertain, isGuess))
 	for _, named := range lists.First(s.explanations, textfmt.MaxNamed) {
 		for _, mistake := range lists.First(named, maxDescribed) {
 			draft.accused = append(draft.accused, mistake.side.transfer)
@@ -100,7 +104,7 @@ func (l *Ledger) isNeeded(transfer *request, draft *draftStatement, s *suspects)
 // transferNotes returns the sentences that say what went wrong with the blamed transfers of a draft, and how sure that
 // is. With several transfers or rival explanations, a summary comes first. With none, one sentence says why no transfer
 // is blamed.
-func (l *Ledger) transferNotes(draft *draftStatement, s *suspects, mistakes []transferMistake, certain bool) []string {
+func (l *Ledger) transferNotes(draft *draftStatement, s *suspects, mistakes []transferMistake, doubt string) []string {
 	if mistakes == nil {
 		return []string{l.whyNoTransfer(draft)}
 	}
@@ -111,12 +115,11 @@ func (l *Ledger) transferNotes(draft *draftStatement, s *suspects, mistakes []tr
 		return append([]string{summary}, l.describeEach(s.mismatch, mistakes, "perhaps ")...)
 	}
 
-	doubt := l.doubtAbout(draft, mistakes, certain)
 	if len(mistakes) > 1 {
 		together := s.explanations[0]
 		summary := fmt.Sprintf("%s%d transfers together make the difference: %s",
 			doubt, len(together), l.words.explanation(together))
-		return append([]string{summary}, l.describeEach(s.mismatch, mistakes, textfmt.If(!certain, "perhaps "))...)
+		return append([]string{summary}, l.describeEach(s.mismatch, mistakes, textfmt.If(doubt != "", "perhaps "))...)
 	}
 
 	transfer := mistakes[0].side.transfer
@@ -135,13 +138,13 @@ func (l *Ledger) describeEach(s *mismatch, mistakes []transferMistake, prefix st
 	return notes
 }
 
-// doubtAbout returns the words that begin a conclusion about some misapplied transfers: "" if it is certain, a warning
-// if the wrong node's log contradicts one of them, and otherwise "probably: ".
-func (l *Ledger) doubtAbout(draft *draftStatement, mistakes []transferMistake, certain bool) string {
-	if certain {
+// doubtInWords returns the words that begin a conclusion about some misapplied transfers. It is a guess if the wrong
+// node's log contradicts one of them, and something else could explain the balance.
+func doubtInWords(certain, isGuess bool) string {
+	switch {
+	case certain:
 		return ""
-	}
-	if slices.ContainsFunc(mistakes, func(mistake transferMistake) bool { return l.logs.contradict(mistake, draft) }) {
+	case isGuess:
 		return "only a guess: "
 	}
 	return "probably: "
