@@ -134,7 +134,7 @@ func TestSearchOnAConsole(t *testing.T) {
 	explore := strings.Fields("explore --console c.yaml --like t.csv --histories 3")
 	clientSays(t, dir, 0, explore, "3 random sets in", "no failure found")
 	testenv.WriteFiles(t, dir, map[string]string{"bank.sh": harnesstest.ShellBank("$3 == 2 ? 5 : $3")})
-	clientSays(t, dir, 1, explore, "FAIL random set", "Set 2: balances", "reduced: from 2 commands, 3 live nodes to 1 command", "Set 1: balances", "--console c.yaml")
+	clientSays(t, dir, 1, explore, "FAIL random set", "Set 2: balances", "reduced: from 2 commands on 3 live nodes to 1 command", "Set 1: balances", "--console c.yaml")
 	if slow, _ := filepath.Glob(filepath.Join(dir, "results/explore/latest/finding-1/original-*")); slow != nil {
 		t.Errorf("a known failure was looked for with the whole deadline: %q", slow)
 	}

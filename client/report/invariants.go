@@ -16,6 +16,10 @@ var invariantWords = []struct{ name, words string }{
 	{"agreement ", "the live nodes of %s agree"},
 	{"reachable ", "%s reports its state"},
 	{"overdraft every item", "no balance is negative"},
+	{"balance every item", "all balances follow from the answers"},
+	{"claims nodes", "reads return the balances that the nodes report"},
+	{result.CheckProcess + " ", "the process of %s keeps running"},
+	{result.CheckSituation, "the set reaches the situation that it tests"},
 }
 
 // InvariantInWords returns what an invariant demands, given its name and its target, as in "money c1". It returns these

@@ -57,7 +57,8 @@ func failoverNote(times speed.Latency) string {
 	case 1:
 		return "Failover (from a lost leader or a regained majority to an answer): " + longest
 	}
-	return fmt.Sprintf("%d failovers (from a lost leader or regained majority): mean %s, max %s", times.Count, textfmt.Latency(times.Mean), longest)
+	return fmt.Sprintf("%d failovers (from a lost leader or a regained majority to an answer): mean %s, max %s",
+		times.Count, textfmt.Latency(times.Mean), longest)
 }
 
 func lockNote(held speed.Latency) string {
@@ -72,7 +73,7 @@ func leftOutNote(whole *speed.Speed) string {
 	others := otherOutcomes(whole.Outcomes)
 	switch refused := whole.Outcomes[outcome.InsufficientFunds] + whole.Outcomes[outcome.Aborted]; {
 	case refused > 0:
-		return `"Succeeded" leaves out ` + others + "; a refusal can be right"
+		return `"Succeeded" leaves out ` + others + ". If a set passes, its refusals are right"
 	case others != "":
 		return `"Succeeded" leaves out ` + others
 	}

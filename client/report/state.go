@@ -374,7 +374,7 @@ var phaseNames = map[string]string{"P": "prepare", "C": "commit", "A": "abort"}
 func entryInWords(e *record.LogRow) string {
 	text := logText(e)
 	if text == "view" {
-		return "marks the new view"
+		return "empty (a new leader)"
 	}
 	return strings.TrimSpace(cmp.Or(phaseNames[e.Phase], e.Phase) + " " + text)
 }

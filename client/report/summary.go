@@ -192,6 +192,7 @@ type Performance struct {
 	Outcomes      map[outcome.Outcome]int `json:"outcomes"`
 	WallMicros    int64                   `json:"wall_us"`
 	ThroughputTPS float64                 `json:"throughput_tps"`
+	CommittedPerS float64                 `json:"committed_per_s"` // the same, under the name that a benchmark uses
 	LatencyMicros Latency                 `json:"latency_us"`
 	ByKind        map[string]KindStats    `json:"by_kind"`
 	LockHold      Latency                 `json:"lock_hold_us"`
@@ -392,6 +393,7 @@ func performanceAt(measured *speed.Speed) Performance {
 	p := Performance{Outcomes: measured.Outcomes, WallMicros: measured.Busy.Microseconds(), MostlyWaiting: measured.MostlyWaiting(),
 		Reads: measured.All.Read, Overlapped: measured.Overlapped, LatencyMicros: Latency(measured.All.Latency()), ByKind: map[string]KindStats{}}
 	p.ThroughputTPS, _ = measured.Throughput()
+	p.CommittedPerS = p.ThroughputTPS
 	for kind, t := range measured.ByKind {
 		p.Transactions += t.Calls
 		p.Committed += t.Committed

@@ -227,7 +227,7 @@ func sizeOf(set *testset.Set, on *plan.Set) string {
 	if set.Live == nil {
 		live = len(on.Topology.Nodes())
 	}
-	return fmt.Sprintf("%s, %s", textfmt.Count(len(set.Commands), "command"), textfmt.Count(live, "live node"))
+	return fmt.Sprintf("%s on %s", textfmt.Count(len(set.Commands), "command"), textfmt.Count(live, "live node"))
 }
 
 // fails runs a candidate after some sets on new processes, up to attempts times, and reports

@@ -140,7 +140,7 @@ func (r *reproduction) write() (*Files, error) {
 	}
 	head := []string{
 		fmt.Sprintf("set %d of %s reduced: %s", r.set.Number, harness.Relative(r.plan.Path), r.how),
-		r.rate() + ": " + result.CheckLine(&r.seen),
+		r.rate() + ": " + cmp.Or(r.seen.Message, result.CheckLine(&r.seen)),
 		"run it with: " + escape.CommandLine(command),
 	}
 	expected := r.plan.Expected
