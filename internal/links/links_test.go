@@ -312,15 +312,7 @@ func testMirrorPorts(t *testing.T, mirror func(*Links) (bool, error)) {
 			break
 		}
 	}
-	l, err := New(top, Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { l.Close() })
-	taken, err := net.Listen("tcp", ports.Add(l.Addresses("n1")["n2"], offset))
-	if err == nil { // else another program has it
-		t.Cleanup(func() { taken.Close() })
-	}
+	l := linksBelowATakenPort(t, top, offset)
 	if moved, err := mirror(l); !moved || err != nil {
 		t.Fatalf("a port above a link is taken: moved %t, %v", moved, err)
 	}
@@ -336,6 +328,25 @@ func testMirrorPorts(t *testing.T, mirror func(*Links) (bool, error)) {
 	p.call()
 	l.Cut("n1", "n2", "cut")
 	p.silent()
+}
+
+// linksBelowATakenPort returns links of which the one from n1 to n2 cannot have its port plus an offset. The test has to
+// hold that port itself, since another program that has it may give it up at any moment.
+func linksBelowATakenPort(t *testing.T, top *topology.Topology, offset int) *Links {
+	for range 20 {
+		l, err := New(top, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { l.Close() })
+
+		if taken, err := net.Listen("tcp", ports.Add(l.Addresses("n1")["n2"], offset)); err == nil {
+			t.Cleanup(func() { taken.Close() })
+			return l
+		}
+	}
+	t.Fatal("other programs have the port above each link")
+	return nil
 }
 
 // Other protocols pass as bytes, with their delays and cuts.
