@@ -140,7 +140,7 @@ func (r *reproduction) write() (*Files, error) {
 	}
 	head := []string{
 		fmt.Sprintf("set %d of %s reduced: %s", r.set.Number, harness.Relative(r.plan.Path), r.how),
-		r.rate() + ": " + cmp.Or(r.seen.Message, result.CheckLine(&r.seen)),
+		r.rate() + ": " + r.finding(),
 		"run it with: " + escape.CommandLine(command),
 	}
 	expected := r.plan.Expected
@@ -288,6 +288,14 @@ func (s *shrinking) causeOf(v *result.SetVerdict) string {
 	chosen := *v
 	chosen.Causes = v.Causes[max(at, 0):]
 	return CauseOf(&chosen, s.Columns)
+}
+
+// finding says what is wrong. Only an expected row is named, since the user has written it.
+func (r *reproduction) finding() string {
+	if r.failure.Expected() || r.seen.Message == "" {
+		return result.CheckLine(&r.seen)
+	}
+	return r.seen.Message
 }
 
 // rate describes how often the set fails.
