@@ -58,6 +58,12 @@ const firstLockPoll = 250 * time.Microsecond
 // 0 looks like a missing one, so only a poll during a transfer shows whether the bank counts.
 func (c *nodeControl) watchForLock(ctx context.Context, cluster int) {
 	for pause := firstLockPoll; !c.bank.CountsLocks.Load() && readiness.Pause(ctx, pause); pause *= 2 {
-		c.statuses(ctx, c.nodes.nodesWithMajority(cluster))
+		nodes, leader := c.nodes.nodesWithMajority(cluster), c.session.Leader(cluster)
+
+		// Followers are spared if possible. One that passes the poll on to its leader would seem to replicate the transfer.
+		leaderHasAnswered := slices.Contains(nodes, leader) && c.statuses(ctx, []string{leader})[0].GetReady()
+		if !leaderHasAnswered {
+			c.statuses(ctx, nodes)
+		}
 	}
 }

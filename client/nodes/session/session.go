@@ -180,6 +180,11 @@ func (s *Session) SetLeader(cluster int, node string) {
 	}
 }
 
+// Leader returns the node of a cluster that is tried first.
+func (s *Session) Leader(cluster int) string {
+	return s.topology.Clusters[cluster].Nodes[s.leader[cluster].Load()].ID
+}
+
 // AskFirst lets reads in a cluster go to this node first, until it does not answer one with a
 // balance; "" to none in particular. If it is a leader that was cut off, this shows whether it
 // answers with what it cannot know to be current.
