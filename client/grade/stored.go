@@ -28,7 +28,7 @@ func (g *grader) load(dir string) (s *submission, err error) {
 	if s.folder, s.last, err = store.OpenFolder(g.resultDir(dir)); err != nil {
 		return nil, err
 	}
-	s.grade = g.newGrade(filepath.Base(dir), s.last)
+	s.grade, s.reported = g.newGrade(filepath.Base(dir), s.last), s.last
 	return s, nil
 }
 
@@ -191,7 +191,7 @@ func (s *submission) save() error {
 
 // saveWithoutOldReports first removes the reports if the score has changed, so that a kill cannot leave the old one there.
 func (s *submission) saveWithoutOldReports() error {
-	if s.last != nil && score.Text(s.grade.Score) != score.Text(s.last.Score) {
+	if s.reported != nil && score.Text(s.grade.Score) != score.Text(s.reported.Score) {
 		notes, err := feedback.Withdraw(s.folder.Dir)
 		s.noteEach(notes)
 		if err != nil {

@@ -46,6 +46,8 @@ type submission struct {
 	built      bool
 	// majorityResult is that of this grading's try, or nil.
 	majorityResult *record.Majority
+	// reported is the grade that the reports on the disk are about, or nil. Unlike last, no merge replaces it.
+	reported *score.Grade
 	// announce, if set, stores a grade with save, and keeps the files of the class from contradicting it.
 	announce func(g *score.Grade, save func() error) error
 	// saved are the files with saved state that its last run has found, and without those that its runs do not get.
