@@ -97,7 +97,7 @@ func TestInvariants(t *testing.T) {
 			}
 		}, Fail, []string{
 			"fail balance 1: item 1 on n1,n2,n3: 2, want 3 (10 at the start, -7 by committed transfers)",
-			"fail money c1: the items of c1 add up to 95 on n1, want 96 (-1): invariant money",
+			"fail money c1: the items of c1 add up to 95 on n1, want 96 (-1), with every committed transfer",
 			"fail money total: all balances add up to 299, want 300 (-1)"}},
 		{"credited on one replica only", func(s *record.Set) { judgetest.Node(s, "n5").Balances[11] = 10 }, Fail,
 			[]string{"fail agreement n5: live replicas n4 (applied 5) and n5 (applied 5) differ: item 11 on n4,n6: 14; n5: 10"}},
@@ -124,7 +124,7 @@ func TestInvariants(t *testing.T) {
 		}, Fail, []string{"fail clean end locks@n1: locks on n1: 1 left, want 0", "(items 1)"}},
 		{"decision left", func(s *record.Set) { judgetest.Node(s, "n1").Decided = 1 }, Fail, []string{"fail clean end decided@n1"}},
 		{"stale read", func(s *record.Set) { s.Calls[2].Value = 7 }, Fail,
-			[]string{"fail serialisable history: (1) = 7, but item 1 had 3 by everything that had ended before, and nothing changed it meanwhile (line 3): invariant strict serialisability"}},
+			[]string{"fail serialisable history: (1) = 7, but item 1 had 3 by everything that had ended before, and nothing changed it meanwhile (line 3)"}},
 		{"refused although funded", func(s *record.Set) {
 			s.Calls[3].Command.Amount = 2
 		}, Fail, []string{"fail serialisable history: (1, 21, 2) insufficient_funds, but item 1 had 3"}},

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/input/testset"
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
 	"paxbank/client/support/textfmt"
@@ -65,7 +66,7 @@ func findingsOfChecks(v *result.SetVerdict) []Finding {
 		return nil
 	}
 	c := &v.Checks[first]
-	f := Finding{Title: fmt.Sprintf("%s: expected %s, got %s", strings.TrimSpace(c.Check+" "+c.Target), orDash(c.Expected), orDash(c.Actual))}
+	f := Finding{Title: headOf(c)}
 	f.Evidence, _, _ = strings.Cut(c.Message, "\n")
 	f.Evidence = cut(f.Evidence, maxEvidence)
 	if c.Missed != nil {
@@ -92,10 +93,7 @@ func (s *GradedSet) findings() []Finding {
 
 // Place returns where the mistake shows: "line 45 (1001, 3008, 4)", or "".
 func (f Finding) Place() string {
-	if f.Line == 0 {
-		return f.Command
-	}
-	return strings.TrimSpace(fmt.Sprintf("line %d %s", f.Line, f.Command))
+	return strings.TrimSpace(textfmt.If(f.Line != 0, "line %d ", f.Line) + testset.InWords(f.Command))
 }
 
 // Where returns the place and the evidence on one line.

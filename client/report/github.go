@@ -131,7 +131,7 @@ func Annotations(w io.Writer, g *Grade) error {
 				if c.Message != "" {
 					message += "\n" + c.Message
 				}
-				annotate(s, line, v, strings.TrimSpace(fmt.Sprintf("%s: %s %s", s.Name, c.Check, c.Target)), message)
+				annotate(s, line, v, s.Name+": "+c.Demand(), message)
 			}
 		}
 		if n == before {

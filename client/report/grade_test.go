@@ -277,8 +277,8 @@ func TestChecksAreNotMoreSevereThanTheSection(t *testing.T) {
 		annotation              string
 	}{
 		{Section{Name: "s", Verdict: result.Pass, Sets: []GradedSet{bad}}, 1, 0, 0, ""},
-		{Section{Name: "s", Verdict: result.Unknown, Sets: []GradedSet{bad}}, 1, 0, 1, "::warning title=s%3A money::want -, got -%0Agone\n"},
-		{Section{Name: "s", Verdict: result.Fail, Sets: []GradedSet{bad}}, 1, 1, 0, "::error title=s%3A money::want -, got -%0Agone\n"},
+		{Section{Name: "s", Verdict: result.Unknown, Sets: []GradedSet{bad}}, 1, 0, 1, "::warning title=s%3A the money of the bank should add up::want -, got -%0Agone\n"},
+		{Section{Name: "s", Verdict: result.Fail, Sets: []GradedSet{bad}}, 1, 1, 0, "::error title=s%3A the money of the bank should add up::want -, got -%0Agone\n"},
 		{Section{Name: "s", Verdict: result.Fail, Output: "does not build\nx"}, 1, 1, 0, "::error title=s::does not build\n"},
 		{Section{Name: "s", Verdict: result.Unknown, Note: NotRun, TestSet: "t.csv", Line: 3}, 1, 0, 1, "::warning file=t.csv,line=3,title=s::not run yet\n"},
 	} {
@@ -380,10 +380,10 @@ func TestNotGradedIsNoScore(t *testing.T) {
 // Without a known cause the first check that did not pass takes its place.
 func TestFindings(t *testing.T) {
 	v := result.SetVerdict{Verdict: result.Fail, Checks: []result.Check{
-		{Check: "views", Verdict: result.Unknown}, {Check: "balance", Target: "3", Expected: "80", Actual: "79", Verdict: result.Fail, Message: "item 3 on n1: 79\nmore"},
+		{Check: "views", Verdict: result.Unknown}, {Source: result.SourceOracle, Check: "balance", Target: "3", Expected: "80", Actual: "79", Verdict: result.Fail, Message: "item 3 on n1: 79\nmore"},
 		{Check: "money", Verdict: result.Fail}, {Check: "locks", Verdict: result.Pass},
 	}}
-	want := []Finding{{Title: "balance 3: expected 80, got 79", Evidence: "item 3 on n1: 79", More: 2}}
+	want := []Finding{{Title: "the balance of item 3 should be right", Evidence: "item 3 on n1: 79", More: 2}}
 	if diff := cmp.Diff(want, Findings(&v)); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
@@ -438,7 +438,8 @@ func TestJUnitNamesAreUnique(t *testing.T) {
 	for _, c := range g.junitSuite(0).Cases {
 		names = append(names, c.Name)
 	}
-	if want := []string{"expected outcome (1, 2, 3)", "expected outcome (1, 2, 3) #2", "expected outcome (1, 2, 3) #3"}; !slices.Equal(names, want) {
+	const name = "the outcome of (1, 2, 3) should be as in the expected file"
+	if want := []string{name, name + " #2", name + " #3"}; !slices.Equal(names, want) {
 		t.Errorf("names %q", names)
 	}
 }

@@ -177,7 +177,7 @@ func (g *Grade) junitSuite(i int) junitSuite {
 				continue
 			}
 			explained = explained || v == s.Verdict
-			add(strings.TrimSpace(prefix+checkName(c)), junitOf(c), v)
+			add(prefix+c.Demand(), junitOf(c), v)
 		}
 	}
 	// If no check explains the verdict of the section (not run, not built, too slow), add a

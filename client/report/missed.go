@@ -56,7 +56,7 @@ func secondTries(set *record.Set) []string {
 	calls := set.OwnCalls()
 	for i := range calls {
 		if call := &calls[i]; call.FirstRefusal != "" && !call.Outcome.Refused() {
-			commands = append(commands, fmt.Sprintf("line %d %s", call.Command.Line, call.Command.Text))
+			commands = append(commands, fmt.Sprintf("line %d %s", call.Command.Line, call.Command.InWords()))
 		}
 	}
 	if commands == nil {

@@ -10,10 +10,10 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
-	"paxbank/client/judge/finding"
 	"paxbank/client/judge/gap"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
+	"paxbank/client/support/textfmt"
 )
 
 // PrintSet prints all tables of a set: transactions, PrintDB, PrintBalance of the items that
@@ -270,9 +270,6 @@ func PrintChecks(w io.Writer, set *record.Set, v *result.SetVerdict, opts Option
 	return printChecks(w, set.Set.Number, v, opts)
 }
 
-// checksWithoutValues compare no values that a reader would know, so their message says all.
-var checksWithoutValues = []string{result.CheckWitness, result.CheckRules, finding.KindProblem.Name}
-
 func printChecks(w io.Writer, set int, v *result.SetVerdict, opts Options) error {
 	p := &printer{w: w}
 	bad := notPassed(v.Checks)
@@ -280,17 +277,7 @@ func printChecks(w io.Writer, set int, v *result.SetVerdict, opts Options) error
 		p.title("Checks that did not pass")
 	}
 	for _, c := range bad {
-		if c.Message != "" && slices.Contains(checksWithoutValues, c.Check) {
-			p.printf("%-7s  the set as a whole\n", opts.paint(c.Verdict))
-			p.message(c.Message)
-			continue
-		}
-
-		p.printf("%-7s  %s", opts.paint(c.Verdict), c.Check)
-		if c.Target != "" {
-			p.printf(" %s", c.Target)
-		}
-		p.printf(": expected %s, got %s", orDash(c.Expected), orDash(c.Actual))
+		p.printf("%-7s  %s", opts.paint(c.Verdict), headOf(c))
 		if c.ExpectedLine > 0 {
 			p.printf(", line %d of the expected file", c.ExpectedLine)
 		}
@@ -316,6 +303,12 @@ func printChecks(w io.Writer, set int, v *result.SetVerdict, opts Options) error
 	p.printf("\nSet %d: %s, %s of %s points, %d of %d checks passed\n", set, opts.paint(v.Verdict),
 		points(v.Score), points(v.MaxScore), len(v.Checks)-len(bad), len(v.Checks))
 	return p.err
+}
+
+// headOf returns the demand of a check. It adds both values for an expected row, and where no message tells them.
+func headOf(c *result.Check) string {
+	showsValues := c.Source == result.SourceExpected || c.Message == ""
+	return c.Demand() + textfmt.If(showsValues, ": expected %s, got %s", orDash(c.Expected), orDash(c.Actual))
 }
 
 // notPassed returns the checks that failed or are unknown.
@@ -344,10 +337,10 @@ func printRemarks(p *printer, v *result.SetVerdict) {
 			continue
 		}
 		if first {
-			p.title("Remarks")
+			p.title("Remarks, which do not affect the verdict")
 			first = false
 		}
-		p.printf("%s %s: expected %s, got %s; this does not affect the verdict\n", c.Check, c.Target, orDash(c.Expected), orDash(c.Actual))
+		p.printf("%s\n", headOf(c))
 		p.message(c.Message)
 	}
 }

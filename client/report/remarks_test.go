@@ -21,7 +21,7 @@ func TestRemarks(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := b.String()
-	for _, want := range []string{"Remarks\n", "claims performance committed: expected <=2, got 2000; this does not affect the verdict\n", `count 2000\x1b[31m`, "1 of 1 points, 2 of 2 checks passed"} {
+	for _, want := range []string{"Remarks, which do not affect the verdict\n", "figures should match the client's (committed)\n", `count 2000\x1b[31m`, "1 of 1 points, 2 of 2 checks passed"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q does not contain %q", got, want)
 		}

@@ -12,6 +12,7 @@ import (
 
 	"paxbank/client/input/plan"
 	"paxbank/client/input/setting"
+	"paxbank/client/input/testset"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/support/textfmt"
@@ -246,7 +247,7 @@ func (p *printer) cause(v *result.SetVerdict, i int) (further string) {
 	if p.missedRows(v, i) {
 		return ""
 	}
-	p.text("  ", 2, 4, strings.Join(nonEmpty(p.place(f.Line), oneLine(f.Command, maxName), f.Evidence), ": "))
+	p.text("  ", 2, 4, strings.Join(nonEmpty(p.place(f.Line), oneLine(testset.InWords(f.Command), maxName), f.Evidence), ": "))
 	return f.Rest()
 }
 
@@ -339,10 +340,6 @@ func (s *Screen) closing(run *record.Run, rv *result.RunVerdict) {
 	if s.Stopped && plain == string(result.Unknown) {
 		verdict, plain = "stopped", "stopped"
 	}
-	if s.PassedEarlier > 0 && plain == string(result.Pass) {
-		plain = fmt.Sprintf("%s passed now and %d earlier", textfmt.Count(len(run.Sets), "set"), s.PassedEarlier)
-		verdict = safe(plain)
-	}
 	head := safe(visible(run.TestSet, "")) + ": " + verdict + ", "
 	used := widthOf(run.TestSet + ": " + plain + ", ")
 	ran, passed := 0, 0
@@ -362,12 +359,19 @@ func (s *Screen) closing(run *record.Run, rv *result.RunVerdict) {
 		return
 	}
 
+	score := fmt.Sprintf("%s of %s points", points(rv.Score), points(rv.MaxScore))
+	seconds := cmp.Or(s.Waited, took).Seconds()
+	if s.PassedEarlier > 0 && plain == string(result.Pass) { // the other sets may fail by now, so the file gets no verdict
+		s.text("", 0, 2, fmt.Sprintf("%s: %s passed now (%s%s) and %d earlier, %.1f s", visible(run.TestSet, ""),
+			textfmt.Count(passed, "set"), score, withoutFaults(rv.Sets, ""), s.PassedEarlier, seconds))
+		return
+	}
+
 	tally := fmt.Sprintf("%d of %s passed%s", passed, textfmt.Count(all, "set"), withoutFaults(rv.Sets, ""))
 	if ran < all {
-		tally += fmt.Sprintf(", %d not run", all-ran)
+		tally += fmt.Sprintf(", %d not judged", all-ran)
 	}
-	seconds := cmp.Or(s.Waited, took).Seconds()
-	s.text(head, used, 2, fmt.Sprintf("%s of %s points, %s, %.1f s", points(rv.Score), points(rv.MaxScore), tally, seconds))
+	s.text(head, used, 2, fmt.Sprintf("%s, %s, %.1f s", score, tally, seconds))
 }
 
 // PrintContinued prints what happened between two states of a set: the outcome of each further

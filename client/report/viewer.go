@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/input/testset"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/report/mergedlog"
@@ -176,7 +177,7 @@ func viewerSet(g *Grade, section int, set *GradedSet) viewer.Set {
 		out.Name, out.Number = fmt.Sprintf("%s, set %d", out.Name, set.Set), fmt.Sprintf("%s.%d", out.Number, set.Set)
 	}
 	for i, f := range set.findings() {
-		c := viewer.Cause{Name: f.Name, Title: f.Title, Line: f.Line, Command: f.Command, Evidence: f.Evidence, Rule: f.Rule}
+		c := viewer.Cause{Name: f.Name, Title: f.Title, Line: f.Line, Command: testset.InWords(f.Command), Evidence: f.Evidence, Rule: f.Rule}
 		if i < len(set.Causes) && set.Causes[i].Name == f.Name {
 			c.Nodes, c.Items = names(set.Causes[i].Nodes), set.Causes[i].Items
 		}

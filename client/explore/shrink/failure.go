@@ -61,7 +61,7 @@ func (f Failure) is(c *result.Check) bool {
 // Expected reports whether a row of the expected file failed.
 func (f Failure) Expected() bool { return f.Source == result.SourceExpected }
 
-// textOfCheck formats a check as one line, for Text.
+// textOfCheck formats a check as one line, for Text. The line has its names in the stored files and in the reports.
 func textOfCheck(c *result.Check) string {
-	return fmt.Sprintf("%s %s %s: want %s, got %s: %s", c.Source, c.Check, c.Target, c.Expected, c.Actual, c.Message)
+	return fmt.Sprintf("%s %s %s: want %s, got %s: %s (%s)", c.Source, c.Check, c.Target, c.Expected, c.Actual, c.Message, c.Demand())
 }

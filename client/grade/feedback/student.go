@@ -151,7 +151,7 @@ func hiddenSet(set *reportedSet) report.GradedSet {
 		}
 	}
 	if kinds := failedKinds(set.result); len(m.Findings) == 0 && m.Verdict != result.Pass && kinds != nil {
-		m.Findings = append(m.Findings, report.Finding{Title: "checks that did not pass: " + strings.Join(kinds, ", ")})
+		m.Findings = append(m.Findings, report.Finding{Title: "checks that did not pass: " + strings.Join(kinds, "; ")})
 	}
 	scored := cmp.Or(set.score, &score.SetScore{})
 	m.Findings = withReason(m.Findings, &score.SetScore{Verdict: scored.Verdict, Reason: scored.Reason, Party: scored.Party}) // without its note
@@ -160,8 +160,12 @@ func hiddenSet(set *reportedSet) report.GradedSet {
 
 func failedKinds(set *score.SetRun) (kinds []string) {
 	for _, c := range set.Checks {
-		if c.Verdict != result.Pass && !slices.Contains(kinds, c.Check) {
-			kinds = append(kinds, c.Check)
+		kind := result.DemandOf(c.Source + " " + c.Check) // without the target, which may be hidden
+		if c.Source == result.SourceExpected {
+			kind = "the rows of the expected file should be met"
+		}
+		if c.Verdict != result.Pass && !slices.Contains(kinds, kind) {
+			kinds = append(kinds, kind)
 		}
 	}
 	return kinds

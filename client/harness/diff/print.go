@@ -160,9 +160,5 @@ func subject(d *Difference) string {
 		check, target, _ := strings.Cut(check, " ")
 		return "expected row for the " + expect.Subject(check, target)
 	}
-	name := strings.TrimSpace(check)
-	if words := report.InvariantInWords(name); words != name {
-		return "whether " + words
-	}
-	return fmt.Sprintf("the check %q", check)
+	return "the check that " + result.DemandOf(d.Target)
 }

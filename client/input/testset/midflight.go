@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"paxbank/client/support/textfmt"
 )
 
 // Limits of a set with mid-flight commands.
@@ -229,6 +231,22 @@ func (r *stepReader) selectors(p piece) (names []string) {
 	r.addMembers(group)
 	return names
 }
+
+// startedRequest matches the canonical form of a Start. Its groups are the request and the deadline's number and unit.
+var startedRequest = regexp.MustCompile(`^Start(\(.*\)).*?(?: within (\S*\d)(\D+))?$`)
+
+// InWords returns the text of a command as a sentence about its answer names it. That is the text itself, but for a
+// Start: "Start(1, 2, 3) at n1 within 600ms" is "(1, 2, 3) with a deadline of 600 ms".
+func InWords(text string) string {
+	parts := startedRequest.FindStringSubmatch(text)
+	if parts == nil {
+		return text
+	}
+	return parts[1] + textfmt.If(parts[2] != "", " with a deadline of %s %s", parts[2], parts[3])
+}
+
+// InWords returns InWords of the command's text.
+func (c *Command) InWords() string { return InWords(c.Text) }
 
 // stepText returns the canonical form of a mid-flight command. Text of a request is its tuple so far.
 func (c *Command) stepText() string {

@@ -99,3 +99,18 @@ func FuzzMidflight(f *testing.F) {
 		}
 	})
 }
+
+func TestInWords(t *testing.T) {
+	for text, want := range map[string]string{
+		"Start(1, 3001, 1) at c1.leader within 600ms": "(1, 3001, 1) with a deadline of 600 ms",
+		"Start(1, 3001, 1) by B within 1.5s":          "(1, 3001, 1) with a deadline of 1.5 s",
+		"Start(1, 3001, 1) by B at n2":                "(1, 3001, 1)",
+		"Start(1)":                                    "(1)",
+		"(1, 2, 3)":                                   "(1, 2, 3)",
+		"Wait(held c1 > c2) within 400ms":             "Wait(held c1 > c2) within 400ms",
+	} {
+		if got := InWords(text); got != want {
+			t.Errorf("%s: got %q, want %q", text, got, want)
+		}
+	}
+}

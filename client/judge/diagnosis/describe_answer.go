@@ -38,7 +38,7 @@ func (d *describer) proveByAnswer(expl *explanation) proof {
 	// The answer of a node with wrong balances shows that something went wrong earlier, and not where.
 	if c := e.call(call); len(expl.nodeErrors[c.Node]) > 0 && expl.mistake != failureIgnored {
 		shown.call = noCall
-		shown.text = fmt.Sprintf("at line %d %s: %s", c.Command.Line, c.Command.Text, shown.text)
+		shown.text = fmt.Sprintf("at line %d %s: %s", c.Command.Line, c.Command.InWords(), shown.text)
 	}
 	return shown
 }

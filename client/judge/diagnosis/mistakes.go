@@ -499,7 +499,7 @@ var (
 	}
 	notSettled = &mistake{
 		name:  "not-settled",
-		title: "not judged, for this reason",
+		title: "not judged",
 	}
 	fewCommitted = &mistake{
 		name:        "too-few-committed",

@@ -114,7 +114,7 @@ func withdrawInapplicableRows(set *record.Set, findings []finding.Finding) {
 			f.WhyUnknown = result.SpeedRows
 		case !aboutSpeed && whyStartDiffers != "" && f.Verdict == result.Fail:
 			f.MakePermanentlyUnknown(
-				"the row is not judged: it counts on the balances that the earlier sets leave, but %s", whyStartDiffers)
+				"%s, so the set may have begun with other balances than this row assumes", whyStartDiffers)
 		}
 	}
 }

@@ -10,7 +10,7 @@ type gapText struct {
 var gapTexts = map[Kind]gapText{
 	NotRun: {
 		one: "set", many: "sets",
-		reason: "a set that does not run earns no points",
+		reason: "a set that is skipped or not reached earns no points",
 	},
 	ReadPattern: {
 		one: "read", many: "reads",

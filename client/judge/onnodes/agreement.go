@@ -97,7 +97,7 @@ func balancesDiffer(ev *Evidence, cluster int, node *record.Node, items []int64)
 	f := finding.Fail(KindAgreement).Want("as on %s", reference.ID).Got("%d items differ", len(items)).OnNode(node.ID)
 	f.Difference = finding.Say("item %d is %d on %s, but %d on %s",
 		items[0], ev.Index.Balance(node, items[0]), node.ID, ev.Index.Balance(reference, items[0]), reference.ID)
-	f.Explain("live replicas %s (applied %d) and %s (applied %d) differ: %s: invariant agreement",
+	f.Explain("live replicas %s (applied %d) and %s (applied %d) differ: %s",
 		reference.ID, reference.AppliedIndex, node.ID, node.AppliedIndex, examples)
 	if node.AppliedIndex == reference.AppliedIndex {
 		f.Add(" and determinism")
@@ -124,7 +124,7 @@ func checksumsDiffer(ev *Evidence, cluster int, node *record.Node) finding.Findi
 	reference := ev.MostAdvanced[cluster]
 
 	f := finding.Fail(KindAgreement).Want("%016x", reference.Checksum).Got("%016x", node.Checksum).OnNode(node.ID)
-	f.Explain("%s and %s have applied the same index %d and have different state checksums: invariant determinism",
+	f.Explain("%s and %s have applied the same index %d and have different state checksums",
 		reference.ID, node.ID, node.AppliedIndex)
 	return withWhatLogsShow(f, ev, cluster, node)
 }

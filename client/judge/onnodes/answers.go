@@ -70,7 +70,7 @@ func checkOutcomesKnown(ev *Evidence) (findings []finding.Finding) {
 			Titled("%s", command.Text)
 		f.Command = command
 		f.Explain("line %d: the outcome of %s is unknown although %s has a quorum: %s",
-			command.Line, command.Text, ev.Index.ClusterID(cluster), textfmt.OrNoReason(call.Message))
+			command.Line, command.InWords(), ev.Index.ClusterID(cluster), textfmt.OrNoReason(call.Message))
 		findings = append(findings, f)
 	}
 	return findings

@@ -170,7 +170,7 @@ func checkSendersPaidBack(ev *Evidence) (findings []finding.Finding) {
 		f.Nodes = []string{node.ID}
 		f.Rule = result.RuleAbort
 		f.Explain("line %d %s cannot commit, but item %s on %s still lacks the money: the transfer must be aborted",
-			command.Line, command.Text, ev.Set.Topology.ItemName(command.From), node.ID)
+			command.Line, command.InWords(), ev.Set.Topology.ItemName(command.From), node.ID)
 		findings = append(findings, f)
 	}
 	return finding.Limit(findings, "senders without their money")

@@ -51,7 +51,7 @@ func violationFinding(ev *Evidence, violations []outcome.Violation) finding.Find
 	}
 	if call := ev.Index.CallOfViolation(first); call >= 0 {
 		f = f.OnCommand(&ev.Set.Calls[call].Command)
-		f.Add(", first on line %d, %s", f.Command.Line, f.Command.Text)
+		f.Add(", first on line %d, %s", f.Command.Line, f.Command.InWords())
 	}
 	f.Add("; docs/reference/protocol.md: %s", first.Rule)
 	return f.Titled("%s@%s", first.Call, nodeList)

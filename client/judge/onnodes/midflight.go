@@ -88,7 +88,7 @@ func notExecuted(ev *Evidence, call *record.Call) finding.Finding {
 		Titled("%s", command.Text)
 	f.Rule = result.WorkRule
 	f.Explain("line %d: %s is %s, although nothing is held and every cluster has a majority: %s",
-		command.Line, command.Text, call.Outcome, textfmt.OrNoReason(call.Message))
+		command.Line, command.InWords(), call.Outcome, textfmt.OrNoReason(call.Message))
 
 	wasSlow := ev.Index.TimedOut(call) || call.Latency() >= ev.Set.Deadline/2
 	someClusterLacksMajority := slices.Contains(ev.majorityAnswered, false)

@@ -38,7 +38,7 @@ func checkBalancesMatchCommits(ev *Evidence) []finding.Finding {
 	pass := finding.Pass(KindCommittedBalance).Want("what committed transfers give").Got("the same").
 		Titled("every item")
 	if len(changes.alsoCommitted) > 0 {
-		commandText := func(call *record.Call) string { return call.Command.Text }
+		commandText := func(call *record.Call) string { return call.Command.InWords() }
 		pass.Explain("if these transfers with unknown outcome committed: %s",
 			textfmt.List(lists.Map(changes.alsoCommitted, commandText), finding.MaxListed))
 	}

@@ -114,7 +114,7 @@ func unexpectedOutcome(ev *Evidence, command int) finding.Finding {
 	}
 
 	f.Explain("line %d %s: want %s (%s), got %s",
-		call.Command.Line, call.Command.Text, f.Wanted, ev.Predicted.Oracle.Why(command), f.Seen)
+		call.Command.Line, call.Command.InWords(), f.Wanted, ev.Predicted.Oracle.Why(command), f.Seen)
 	if call.Node != "" {
 		f.Add(" from %s", call.Node)
 	}
@@ -156,7 +156,7 @@ func asTimeout(f finding.Finding, ev *Evidence, command int) finding.Finding {
 			"otherwise see nodes/ID.log of the nodes that were asked"
 	}
 	f.MakeUnknown("line %d %s: %s, because %s; its outcome and everything that depends on it are not checked%s%s",
-		call.Command.Line, call.Command.Text, f.Seen, reason, textfmt.InBrackets(call.Message), advice)
+		call.Command.Line, call.Command.InWords(), f.Seen, reason, textfmt.InBrackets(call.Message), advice)
 
 	// The prediction allows a late command any outcome, so the list of its outcomes would tell the student nothing.
 	if call.Outcome.Definite() && ev.Allows(ev.Predicted.Oracle, command) {

@@ -15,7 +15,7 @@ func checkNoOverdraft(ev *Evidence) (findings []finding.Finding) {
 		for _, item := range lists.First(overdrawnItems(ev.Set, node), finding.MaxListed) {
 			balance := node.Balances[item]
 			f := finding.Fail(finding.KindOverdraft).Want(">=0").Got("%d", balance).OnItem(item).OnNode(node.ID)
-			f.Explain("item %d on %s: %d, want 0 or more: invariant no overdraft", item, node.ID, balance)
+			f.Explain("item %d on %s: %d, want 0 or more", item, node.ID, balance)
 			findings = append(findings, f)
 		}
 	}

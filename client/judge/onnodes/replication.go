@@ -93,6 +93,6 @@ func answeredTooEarly(ev *Evidence, position int, summary string) finding.Findin
 	f.Difference = finding.Say("committed by %s after %s, when only %s can have known of it",
 		call.Node, call.Latency().Round(10*time.Microsecond), informed)
 	f.Explain("%s, first on line %d, %s: only %s can have known of it, and %s needs %d",
-		summary, call.Command.Line, call.Command.Text, informed, ev.Index.ClusterID(cluster), majorityOf(ev, cluster))
+		summary, call.Command.Line, call.Command.InWords(), informed, ev.Index.ClusterID(cluster), majorityOf(ev, cluster))
 	return f
 }

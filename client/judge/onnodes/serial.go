@@ -45,9 +45,7 @@ func checkSerialOrder(ev *Evidence, maxSteps int) []finding.Finding {
 	case serial.No:
 		f.Verdict = result.Fail
 		f.Lines = lists.First(lines, finding.MaxListed)
-		f.Explain("%s%s: invariant strict serialisability, "+
-			"one serial order that respects real time must explain all answers",
-			search.Reason, linesInBrackets(lines))
+		f.Explain("%s%s", search.Reason, linesInBrackets(lines))
 	case serial.Unknown:
 		f.MakeUnknown("%s%s", search.Reason, linesInBrackets(lines))
 		if ev.Set.Order == setting.Free {

@@ -34,7 +34,7 @@ func checkStatesOfAllNodes(ev *Evidence) (results finding.Results) {
 	if committedWithoutMajority && ev.Predicted == nil {
 		command := &progression.CommittedWithoutMajority[0].Command
 		f := finding.NoWitness(finding.WithoutMajority).OnCommand(command)
-		f.Explain("line %d %s is committed, but one of its clusters had no majority", command.Line, command.Text)
+		f.Explain("line %d %s is committed, but one of its clusters had no majority", command.Line, command.InWords())
 		results.Add(f)
 		return results
 	}

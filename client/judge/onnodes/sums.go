@@ -52,8 +52,7 @@ func checkSum(ev *Evidence, want, got int64, what, where string) finding.Finding
 	}
 
 	f := finding.Fail(finding.KindTotal).Want("%d", want).Got("%d", got)
-	f.Explain("%s add up to %d%s, want %d (%+d): invariant money, "+
-		"balances with every committed transfer counted on both sides add up to the initial total",
+	f.Explain("%s add up to %d%s, want %d (%+d), with every committed transfer counted on both sides",
 		what, got, where, want, got-want)
 	if wantIsUncertain {
 		f.Verdict = result.Unknown

@@ -128,11 +128,11 @@ func (r consoleReader) enterCommand(position int) {
 		entered.undecided = true
 		entered.timesToApply = never
 	case entered.undecided && mustCommit:
-		entered.decide(once, "a right bank commits it")
+		entered.decide(once, "counted here, since a right bank commits it")
 	case entered.undecided && !mayCommit:
 		entered.decide(never, cannotCommit)
 	case !printedCommitted && mustCommit && r.partlyAsPredicted(entered.command):
-		entered.decide(once, "a right bank commits it, and some nodes have it")
+		entered.decide(once, "counted here, since a right bank commits it, and some nodes have it")
 	}
 }
 

@@ -17,8 +17,8 @@
    <property name="max_score" value="10"></property>
    <property name="containment" value="own pid, mount and network namespaces"></property>
   </properties>
-  <testcase name="the money of c1 adds up" classname="Transfers" time="0.000"></testcase>
-  <testcase name="expected balance 3" classname="Transfers" time="0.000">
+  <testcase name="the money of c1 should add up" classname="Transfers" time="0.000"></testcase>
+  <testcase name="the balance of item 3 should be as in the expected file" classname="Transfers" time="0.000">
    <failure message="want 80, got 79" type="expected balance">item 3 on n1: 79, n2: 79, want 80&#xA;first difference: n1: want 80, got 79</failure>
   </testcase>
  </testsuite>
@@ -30,8 +30,8 @@
    <property name="max_score" value="5"></property>
    <property name="containment" value="own pid, mount and network namespaces"></property>
   </properties>
-  <testcase name="set 1 run 1 the money of c1 adds up" classname="Repeated, one of two" time="0.000"></testcase>
-  <testcase name="set 1 run 2 the money of c1 adds up" classname="Repeated, one of two" time="0.000"></testcase>
+  <testcase name="set 1 run 1 the money of c1 should add up" classname="Repeated, one of two" time="0.000"></testcase>
+  <testcase name="set 1 run 2 the money of c1 should add up" classname="Repeated, one of two" time="0.000"></testcase>
  </testsuite>
  <testsuite name="Secret" tests="1" failures="1" errors="0" skipped="0" time="0.000" timestamp="2026-11-22T10:00:00">
   <properties>
@@ -41,7 +41,7 @@
    <property name="max_score" value="20"></property>
    <property name="containment" value="own pid, mount and network namespaces"></property>
   </properties>
-  <testcase name="expected balance 3" classname="Secret" time="0.000">
+  <testcase name="the balance of item 3 should be as in the expected file" classname="Secret" time="0.000">
    <failure message="want 80, got 79" type="expected balance">item 3 on n1: 79, n2: 79, want 80&#xA;first difference: n1: want 80, got 79</failure>
   </testcase>
  </testsuite>
@@ -63,8 +63,8 @@
    <property name="max_score" value="4"></property>
    <property name="containment" value="own pid, mount and network namespaces"></property>
   </properties>
-  <testcase name="the money of c1 adds up" classname="Unclear" time="0.000"></testcase>
-  <testcase name="n4 reports its state" classname="Unclear" time="0.000">
+  <testcase name="the money of c1 should add up" classname="Unclear" time="0.000"></testcase>
+  <testcase name="n4 should report its state" classname="Unclear" time="0.000">
    <error message="want answers, got -" type="invariant reachable">n4 could not be reached</error>
   </testcase>
  </testsuite>
