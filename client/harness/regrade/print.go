@@ -10,13 +10,14 @@ import (
 	"paxbank/client/input/plan"
 	"paxbank/client/judge/result"
 	"paxbank/client/report"
+	"paxbank/client/support/escape"
 	"paxbank/client/support/textfmt"
 )
 
 // Schema is the version of the output of PrintJSON.
 const Schema = "paxbank.regrade/1"
 
-// Print prints for each run whether its verdict or points changed, with a table of the
+// Print prints for each run whether its verdict or points changed, with the
 // checks that changed, and its clearest statement. For several runs a table of all of them follows.
 func Print(w io.Writer, runs []*Regrade) error {
 	file, _ := w.(*os.File) // any other writer gets the default width
@@ -28,7 +29,7 @@ func Print(w io.Writer, runs []*Regrade) error {
 				return err
 			}
 		}
-		if err := r.print(w); err != nil {
+		if _, err := fmt.Fprintln(w, report.Wrap(r.changesInWords(), columns)); err != nil {
 			return err
 		}
 		if err := screen.Statement(r.Verdicts); err != nil {
@@ -54,53 +55,53 @@ func Print(w io.Writer, runs []*Regrade) error {
 	return report.PrintTable(w, []string{"Run", "Old", "New", ">Sets that changed"}, rows)
 }
 
-func (r *Regrade) print(w io.Writer) error {
-	was, is := r.OldScore(), r.NewScore()
-	var rows [][]string
+// changesInWords returns the verdict of a run, and the lines of each set that changed.
+func (r *Regrade) changesInWords() string {
+	var ofSets []string
 	same := 0
 	for _, c := range r.Sets() {
 		if c.Changed() {
-			rows = append(rows, c.rows()...)
+			ofSets = append(ofSets, c.lines()...)
 		} else {
 			same++
 		}
 	}
-	headline := fmt.Sprintf("%s: was %s; is %s", r.Dir, was, is)
-	switch {
-	case was != nil && *was == *is && len(rows) == 0:
-		headline = fmt.Sprintf("%s: nothing changed: %s", r.Dir, is)
-	case was != nil && *was == *is:
-		headline = fmt.Sprintf("%s: still %s", r.Dir, is)
+
+	was, is := r.OldScore(), r.NewScore()
+	lines := []string{r.Dir + ": " + wasAndIs(was, is)}
+	if was != nil && *was == *is && ofSets == nil {
+		lines[0] = fmt.Sprintf("%s: nothing changed: %s", r.Dir, is)
 	}
 	if r.Incomplete != "" {
 		short, _, _ := strings.Cut(r.Incomplete, "\n")
-		headline += "\nbut sets may be missing, so the run does not pass: " + short
+		lines = append(lines, "but sets may be missing, so the run does not pass: "+short)
 	}
-	if len(rows) > 0 {
-		headline += "\n"
+	lines = append(lines, ofSets...)
+	if ofSets != nil && same > 0 {
+		lines = append(lines, textfmt.Count(same, "set")+" did not change")
 	}
-	if _, err := fmt.Fprintln(w, headline); err != nil || len(rows) == 0 {
-		return err
-	}
-	if err := report.PrintTable(w, []string{">Set", "Old", "New", "Check", "Was", "Is", "Message"}, rows); err != nil || same == 0 {
-		return err
-	}
-	_, err := fmt.Fprintf(w, "sets that did not change: %d\n", same)
-	return err
+	return strings.Join(lines, "\n")
 }
 
-// String returns a text such as "fail, 2 of 3 points", or "-" for nil.
+// wasAndIs compares two scores. nil stands for a verdict that does not exist.
+func wasAndIs(was, is *Score) string {
+	if was != nil && is != nil && *was == *is {
+		return "still " + is.String()
+	}
+	return fmt.Sprintf("was %s; is %s", was, is)
+}
+
+// String returns a text such as "fail, 2 of 3 points", or "without a verdict" for nil.
 func (s *Score) String() string {
 	if s == nil {
-		return "-"
+		return "without a verdict"
 	}
 	return fmt.Sprintf("%s, %s of %s points", s.Verdict, report.Points(s.Score), report.Points(s.MaxScore))
 }
 
-// rows returns the table rows of a set. The first one has the scores of the set. Minor
-// changes are counted, not listed.
-func (c *SetChange) rows() [][]string {
-	var rows [][]string
+// lines returns the scores of a set, and below them its checks that changed. Minor changes are counted, not listed.
+func (c *SetChange) lines() []string {
+	lines := []string{fmt.Sprintf("Set %d: %s", c.Set, wasAndIs(c.Old, c.New))}
 	more, fewer := 0, 0
 	for i := range c.Changes {
 		switch ch := &c.Changes[i]; {
@@ -109,31 +110,33 @@ func (c *SetChange) rows() [][]string {
 		case ch.Minor():
 			fewer++
 		default:
-			message, _, _ := strings.Cut(ch.Message, "\n")
-			rows = append(rows, []string{"", "", "", strings.TrimSpace(ch.Source + " " + ch.Check + " " + ch.Target),
-				ch.verdict(ch.Old, ch.OldPoints), ch.verdict(ch.New, ch.NewPoints), message})
+			lines = append(lines, ch.line())
 		}
 	}
 	if more > 0 {
-		rows = append(rows, []string{"", "", "", fmt.Sprintf("(more checks: %d)", more), "-", string(result.Pass), ""})
+		lines = append(lines, "  "+textfmt.Count(more, "new check passes", "new checks pass"))
 	}
 	if fewer > 0 {
-		rows = append(rows, []string{"", "", "", fmt.Sprintf("(fewer checks: %d)", fewer), string(result.Pass), "-", ""})
+		lines = append(lines, "  "+textfmt.Count(fewer, "check that passed is", "checks that passed are")+" no longer made")
 	}
-	if len(rows) == 0 {
-		rows = [][]string{{"", "", "", "", "", "", ""}}
-	}
-	rows[0][0], rows[0][1], rows[0][2] = strconv.Itoa(c.Set), c.Old.String(), c.New.String()
-	return rows
+	return lines
+}
+
+// line returns both verdicts of a check, its demand and the first line of its message.
+func (c *Change) line() string {
+	demand := result.DemandOf(c.Source + " " + c.Check + " " + c.Target)
+	message, _, _ := strings.Cut(c.Message, "\n")
+	verdicts := c.verdict(c.Old, c.OldPoints) + " → " + c.verdict(c.New, c.NewPoints)
+	return escape.Text("  " + verdicts + ": " + demand + textfmt.If(message != "", "; %s", message))
 }
 
 // verdict formats one of the two verdicts, with its points if these changed.
 func (c *Change) verdict(v result.Verdict, points float64) string {
 	switch {
 	case v == Absent:
-		return "-"
+		return "no check"
 	case c.OldPoints != c.NewPoints:
-		return fmt.Sprintf("%s (%s points)", v, report.Points(points))
+		return fmt.Sprintf("%s (points: %s)", v, report.Points(points))
 	}
 	return string(v)
 }
