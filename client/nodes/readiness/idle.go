@@ -4,8 +4,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
+	"paxbank/client/support/textfmt"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -125,13 +127,19 @@ func Indexes(status *pb.StatusReply) string {
 }
 
 // DescribeOpenTransactions says in words what a node still holds of two-phase commits, such as "node n1 to finish
-// two-phase commit (2 locks, ...)". It returns "" if the node has no open transaction.
+// two-phase commit (it has 2 locks)". It returns "" if the node has no open transaction.
 func DescribeOpenTransactions(status *pb.StatusReply) string {
-	if max(status.GetLocks(), status.GetUndoRecords(), status.GetPrepared(), status.GetDecided()) == 0 {
-		return ""
+	var held []string
+	add := func(count uint64, thing string) {
+		if count > 0 {
+			held = append(held, textfmt.Count(int(count), thing))
+		}
 	}
-	return fmt.Sprintf("node %s to finish two-phase commit (%d locks, %d undo records, %d prepared, %d decided)",
-		status.GetNodeId(), status.GetLocks(), status.GetUndoRecords(), status.GetPrepared(), status.GetDecided())
+	add(status.GetLocks(), "lock")
+	add(status.GetUndoRecords(), "undo record")
+	add(status.GetPrepared(), "undecided transfer")
+	add(status.GetDecided(), "unacknowledged decision")
+	return textfmt.If(held != nil, "node %s to finish two-phase commit (it has %s)", status.GetNodeId(), strings.Join(held, ", "))
 }
 
 // PollForIdleness asks some nodes for their status, passes the replies to r.Observe, and returns them. If a node does

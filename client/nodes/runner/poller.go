@@ -51,7 +51,7 @@ func (p *poller) pollUntil(ctx context.Context, timeout time.Duration, poll read
 		if !textNamesOnlyAFailedCall {
 			waitedForWhileAllAnswered = waitingFor
 		}
-		if !done {
+		if !done && !waitIsEnding { // a call that the end of the wait has cut short says nothing about its node
 			p.display.showWait(waitingFor, began, limits)
 		}
 		return done, waitingFor
