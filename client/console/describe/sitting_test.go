@@ -182,7 +182,7 @@ func TestEnterTakesTheRecipeThatReachesThePrompt(t *testing.T) {
 func TestServersThatAreNotSeenAreNotSaidToWork(t *testing.T) {
 	t.Parallel()
 	_, seen, _ := newProject(t, "printf 'bank> '; read line").hold(&Draft{}, [2]string{"builds it", endOfInput})
-	if strings.Contains(seen, "This works") || !strings.Contains(seen, "0 ports listen") {
+	if strings.Contains(seen, "This works") || !strings.Contains(seen, "listen on 0 ports") {
 		t.Error(seen)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"paxbank/client/console/supervisor"
+	"paxbank/client/support/textfmt"
 )
 
 // Bank is what processes and ports show of a bank's nodes.
@@ -13,7 +14,7 @@ type Bank struct {
 	// Ports is the number of those on which any program listens, and Listeners the number of processes that do.
 	Ports, Listeners int
 	nodes            int
-	// Sight says what was seen, as in "1 port listens".
+	// Sight says what was seen, as in "the programs listen on 1 port".
 	Sight string
 }
 
@@ -38,16 +39,11 @@ func bankOf(steps []step, nodes int, endpointsOf func(step int) supervisor.Endpo
 		b.Seen, b.Sight = up, fmt.Sprintf("%d of the %d servers can be reached", up, count[server])
 	case count[further] > 0 && own.Ports > 0: // a client may have a port for each of its accounts
 		b.Seen = all.Ports - own.Ports + all.Connected
-		b.Sight = fmt.Sprintf("%s (the client itself has %d of them)", portsListen(all.Ports), own.Ports)
+		b.Sight = fmt.Sprintf("%s (the client on %d of them)", portsListen(all.Ports), own.Ports)
 	default:
 		b.Seen, b.Sight = all.Ports+all.Connected, portsListen(all.Ports)
 	}
 	return b
 }
 
-func portsListen(n int) string {
-	if n == 1 {
-		return "1 port listens"
-	}
-	return fmt.Sprintf("%d ports listen", n)
-}
+func portsListen(n int) string { return "the programs listen on " + textfmt.Count(n, "port") }

@@ -45,7 +45,7 @@ func TestVerdicts(t *testing.T) {
 			func(s *state) { s.processes = []process{{exit: "exit status 1"}} },
 		},
 		"The process `relay` failed (exit status 1)": {func(s *state) { s.asking, s.processes[relay].exit = long, "exit status 1" }},
-		"The client waits for input, but 1 port listens, and the bank has 9 nodes": {
+		"The client waits for input, but the programs listen on 1 port, and the bank has 9 nodes": {
 			func(s *state) { s.asking, s.bank.Seen = standstill, 1 },
 			func(s *state) { s.end, s.idle, s.bank.Seen = ">", standstill, 1 },
 		},
@@ -68,7 +68,7 @@ func TestVerdicts(t *testing.T) {
 		"The client did not ask for input within 90 s": {func(s *state) { s.elapsed = Limit }},
 	} {
 		for i, change := range changes {
-			s := state{processes: make([]process, len(steps)), elapsed: long, bank: Bank{Seen: 9, nodes: 9, Sight: "1 port listens"}}
+			s := state{processes: make([]process, len(steps)), elapsed: long, bank: Bank{Seen: 9, nodes: 9, Sight: "the programs listen on 1 port"}}
 			s.processes[setup].exit = sandbox.Success
 			change(&s)
 
@@ -101,10 +101,10 @@ func TestWhatShowsThatServersHaveComeUp(t *testing.T) {
 		"each has a connection":   {servers, []endpoints{connection, connection, connection, port}, endpoints{Ports: 1, Connected: 3}, ""},
 		"two only run":            {servers, []endpoints{port, {}, {}, {Ports: 10}}, endpoints{Ports: 11}, "1 of the 3 servers can be reached"},
 		"the client has them":     {client, []endpoints{{Ports: 3}}, endpoints{Ports: 3}, ""},
-		"the client has none":     {client, []endpoints{{}}, endpoints{}, "0 ports listen"},
+		"the client has none":     {client, []endpoints{{}}, endpoints{}, "the programs listen on 0 ports"},
 		"a script has left them":  {process, []endpoints{{}, {}}, endpoints{Ports: 1, Connected: 3}, ""},
-		"a process is one server": {process, []endpoints{port, connection}, endpoints{Ports: 1, Connected: 1}, "1 port listens"},
-		"ports of the accounts":   {process, []endpoints{port, {Ports: 10}}, endpoints{Ports: 11}, "11 ports listen (the client itself has 10 of them)"},
+		"a process is one server": {process, []endpoints{port, connection}, endpoints{Ports: 1, Connected: 1}, "the programs listen on 1 port"},
+		"ports of the accounts":   {process, []endpoints{port, {Ports: 10}}, endpoints{Ports: 11}, "the programs listen on 11 ports (the client on 10 of them)"},
 	} {
 		console, _ := describe(t, c.description)
 		b := bankOf(stepsOf(console, bank), 3, func(step int) endpoints { return c.ofSteps[step] }, c.all)
@@ -128,7 +128,7 @@ func TestTheLogWithAnErrorIsQuoted(t *testing.T) {
 func TestRealProcesses(t *testing.T) {
 	testenv.NeedLinux(t)
 	for name, c := range map[string]struct{ script, want string }{
-		"a prompt without a server": {"read line", "waits for input, but 0 ports listen"},
+		"a prompt without a server": {"read line", "waits for input, but the programs listen on 0 ports"},
 		"a log":                     {"echo starting; echo FATAL no peers >run.log; exit 1", "written into run.log:\n    FATAL no peers\nThe whole log: "},
 		"its output before a log":   {"echo cannot bind; echo error later >run.log; exit 1", ":\n    cannot bind\n"},
 		"no link, pipe or binary file": {

@@ -10,6 +10,7 @@ import (
 	"paxbank/client/console/supervisor"
 	"paxbank/client/console/transcript"
 	"paxbank/client/support/sandbox"
+	"paxbank/client/support/textfmt"
 	"paxbank/internal/topology"
 )
 
@@ -136,7 +137,7 @@ func judge(steps []step, s state) (_ *Failure, decided bool) {
 		// Servers may listen late. A client that is alone and idle is not about to start any.
 		isAloneAndIdle := len(steps) == 1 && s.idle >= 2*steady
 		if max(s.asking, s.idle) >= standstill || isAloneAndIdle || s.elapsed >= Limit {
-			reason := fmt.Sprintf("The client waits for input, but %s, and the bank has %d nodes", s.bank.Sight, s.bank.nodes)
+			reason := fmt.Sprintf("The client waits for input, but %s, and the bank has %s", s.bank.Sight, textfmt.Count(s.bank.nodes, "node"))
 			return &Failure{NoServers: true, Reason: reason}, true
 		}
 	case s.idle >= standstill || s.elapsed >= Limit:
