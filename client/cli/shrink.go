@@ -46,7 +46,7 @@ type shrinkCommand struct {
 	plan.Options `group:"Test set and bank:"`
 	expectedFlag `group:"Test set and bank:"`
 	searchFlags
-	Check    string        `placeholder:"'TEXT'" help:"Keep the failure of a check whose line contains this text. Default: the first failed check."`
+	Check    string        `placeholder:"'TEXT'" help:"Keep the failure whose cause or check contains this text, as a report words it. Default: the first failed check."`
 	Attempts int           `default:"3" placeholder:"N" help:"Run each candidate up to N times until it fails (default 3)."`
 	Budget   time.Duration `default:"5m" help:"Time limit of the search; the result is the smallest set found so far."`
 	Output   string        `short:"o" placeholder:"FILE" help:"File for the reduced test set; - for stdout. Default: shrunk.csv in the results."`

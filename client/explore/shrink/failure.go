@@ -2,9 +2,12 @@ package shrink
 
 import (
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 
 	"paxbank/client/input/rowkind"
+	"paxbank/client/input/testset"
 	"paxbank/client/judge/result"
 )
 
@@ -16,7 +19,7 @@ type Failure struct {
 	// Target and Actual are set only if a row of the expected file failed. With fewer
 	// commands such a row fails trivially, so it must fail with the same value.
 	Target, Actual string
-	// Text, if set, must occur in the check; the other fields are then ignored.
+	// Text, if set, is what the user has asked for. It must occur in the check or in its cause.
 	Text string
 }
 
@@ -25,7 +28,10 @@ type Failure struct {
 func FailureOf(v *result.SetVerdict, text string) (Failure, result.Check, bool) {
 	for i := range v.Checks {
 		c := &v.Checks[i]
-		if c.Verdict != result.Fail || text != "" && !strings.Contains(textOfCheck(c), text) {
+		if c.Verdict != result.Fail {
+			continue
+		}
+		if text != "" && !strings.Contains(folded(textOfCheck(v, i)), folded(text)) {
 			continue
 		}
 		f := Failure{Source: c.Source, Check: c.Check, Text: text}
@@ -40,28 +46,66 @@ func FailureOf(v *result.SetVerdict, text string) (Failure, result.Check, bool) 
 // In returns the first check of a verdict with this failure; false if there is none.
 func (f Failure) In(v *result.SetVerdict) (result.Check, bool) {
 	for i := range v.Checks {
-		if c := &v.Checks[i]; c.Verdict == result.Fail && f.is(c) {
-			return *c, true
+		if f.isAt(v, i) {
+			return v.Checks[i], true
 		}
 	}
 	return result.Check{}, false
 }
 
-func (f Failure) is(c *result.Check) bool {
-	if f.Text != "" {
-		return strings.Contains(textOfCheck(c), f.Text)
-	}
-	if f.Source != c.Source || f.Check != c.Check || f.Actual != "" && f.Actual != c.Actual {
+// isAt reports whether the i-th check of a verdict has this failure. Line numbers change in a smaller file, so they do
+// not count.
+func (f Failure) isAt(v *result.SetVerdict, i int) bool {
+	c := &v.Checks[i]
+	isSameKind := f.Source == c.Source && f.Check == c.Check
+	switch {
+	case c.Verdict != result.Fail:
+		return false
+	case f.Text != "":
+		namesLine := lineNumbers.MatchString(folded(f.Text)) // without its number, "line 4" is in many checks
+		fitsKind := isSameKind || !namesLine
+		return fitsKind && strings.Contains(withoutLines(textOfCheck(v, i)), withoutLines(f.Text))
+	case !isSameKind, f.Actual != "" && f.Actual != c.Actual:
 		return false
 	}
-	// Line numbers change in a smaller file.
-	return f.Target == "" || f.Target == c.Target || strings.HasPrefix(f.Target, "line:") && strings.HasPrefix(c.Target, "line:")
+	return f.Target == "" || withoutLines(f.Target) == withoutLines(c.Target)
 }
 
 // Expected reports whether a row of the expected file failed.
 func (f Failure) Expected() bool { return f.Source == result.SourceExpected }
 
-// textOfCheck formats a check as one line, for Text. The line has its names in the stored files and in the reports.
-func textOfCheck(c *result.Check) string {
-	return fmt.Sprintf("%s %s %s: want %s, got %s: %s (%s)", c.Source, c.Check, c.Target, c.Expected, c.Actual, c.Message, c.Demand())
+// textOfCheck returns all that the stored files and the reports say of the i-th check of a verdict, with its causes.
+func textOfCheck(v *result.SetVerdict, i int) string {
+	c := &v.Checks[i]
+	texts := []string{
+		fmt.Sprintf("%s %s %s: want %s, got %s: %s", c.Source, c.Check, c.Target, c.Expected, c.Actual, c.Message),
+		result.CheckLine(c),
+	}
+	for _, cause := range v.Causes {
+		if slices.Contains(cause.Checks, i) {
+			place := fmt.Sprintf("line %d %s", cause.Line, testset.InWords(cause.Command))
+			texts = append(texts, cause.Title, place+": "+cause.Evidence)
+		}
+	}
+	return strings.Join(texts, " | ")
+}
+
+// folded returns a text in lower case and with single blanks, since a report capitalises and wraps it.
+func folded(text string) string { return strings.Join(strings.Fields(strings.ToLower(text)), " ") }
+
+// lineNumbers matches "line 4", "line:4" and "lines 4, 7".
+var lineNumbers = regexp.MustCompile(`\blines?[ :]\d+(, \d+)*`)
+
+func withoutLines(text string) string { return lineNumbers.ReplaceAllString(folded(text), "line") }
+
+// demandsOfFailures returns the demands of the checks that failed in some verdicts, each once.
+func demandsOfFailures(verdicts []result.SetVerdict) (demands []string) {
+	for i := range verdicts {
+		for _, c := range verdicts[i].Checks {
+			if c.Verdict == result.Fail && !slices.Contains(demands, c.Demand()) {
+				demands = append(demands, c.Demand())
+			}
+		}
+	}
+	return demands
 }

@@ -5,9 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"paxbank/client/input/plan"
 	"paxbank/client/judge/result"
+	"paxbank/client/support/lists"
+	"paxbank/client/support/textfmt"
 )
 
 // find runs the test set until one of its sets fails.
@@ -15,6 +18,7 @@ func (s *shrinking) find(ctx context.Context) (bool, error) {
 	if s.LastVerdict != nil { // that failure has had its whole watch, and the result will have one
 		s.choose(s.LastVerdict)
 	}
+	var others []string // what has failed in the last run, although --check does not name it
 	for _, sets := range s.originals() {
 		p, err := s.plan, error(nil)
 		if len(sets) < len(s.plan.Sets) {
@@ -44,21 +48,29 @@ func (s *shrinking) find(ctx context.Context) (bool, error) {
 				return true, nil
 			}
 		}
+		others = demandsOfFailures(res.Verdicts)
 	}
 	what, last := "no set failed", result.Unknown
 	if s.Check != "" {
-		what = fmt.Sprintf("no check with %q in its line failed", s.Check)
+		what = fmt.Sprintf("no cause or check with %q failed", s.Check)
 	}
 	if len(s.original) > 0 {
 		last = s.original[len(s.original)-1]
 	}
 	s.Note("%s in %d runs (the last: %s): there is nothing to reduce", what, len(s.original), last)
+	if others != nil {
+		s.Note("These checks failed:\n  %s", strings.Join(lists.First(others, textfmt.MaxNamed), "\n  "))
+	}
 	return false, nil
 }
 
 // choose returns the failure of a verdict that candidates have to show, and spares them the watches that it has had.
 func (s *shrinking) choose(v *result.SetVerdict) (failure Failure, seen result.Check, failed bool) {
-	if failure, seen, failed = FailureOf(withEvidenceFirst(v), s.Check); !failed {
+	searched := v
+	if s.Check == "" {
+		searched = withEvidenceFirst(v)
+	}
+	if failure, seen, failed = FailureOf(searched, s.Check); !failed {
 		return failure, seen, false
 	}
 	stuck := Failure{Source: result.SourceOracle, Check: result.CheckProgress}

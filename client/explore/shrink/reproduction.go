@@ -281,8 +281,10 @@ func CauseOf(v *result.SetVerdict, columns int) string {
 // causeOf is CauseOf for the failure that the search keeps, which --check may have chosen among several.
 func (s *shrinking) causeOf(v *result.SetVerdict) string {
 	isKept := func(check int) bool {
-		_, _, named := FailureOf(&result.SetVerdict{Checks: v.Checks[check : check+1]}, s.Check)
-		return named
+		if s.Check == "" {
+			return v.Checks[check].Verdict == result.Fail
+		}
+		return s.failure.isAt(v, check)
 	}
 	at := slices.IndexFunc(v.Causes, func(c result.Cause) bool { return slices.ContainsFunc(c.Checks, isKept) })
 	chosen := *v

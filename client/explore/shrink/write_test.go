@@ -80,6 +80,9 @@ func TestFailure(t *testing.T) {
 		{"unknown is no failure", money, "", unknown, false},
 		{"the words that were asked for", money, "are missing", failed(result.SourceInvariant, "balance", "2", "1", "9 are missing"), true},
 		{"other words", money, "are missing", failed(result.SourceInvariant, "money", "c2", "100", "2 too many"), false},
+		{"words in capitals, and wrapped", money, "The money of c2\n  should add up", money, true},
+		{"words with a line that moved", line, "outcome of line 9", failed(result.SourceExpected, "outcome", "line:3", "aborted", ""), true},
+		{"a line in another kind of check", line, "line 9", failed(result.SourceOracle, "value", "line:9", "3", ""), false},
 		{"the row that failed", row, "", row, true},
 		{"its value has changed", row, "", failed(result.SourceExpected, "balance", "1", "10", ""), false},
 		{"another row", row, "", failed(result.SourceExpected, "balance", "2", "7", ""), false},
@@ -100,5 +103,22 @@ func TestFailure(t *testing.T) {
 	}
 	if _, _, ok := FailureOf(verdict(money), "no such text"); ok {
 		t.Error("a failure that does not have the text")
+	}
+}
+
+// The screen shows causes and no checks, so their words must choose a failure too.
+func TestTheWordsOfACauseChooseItsCheck(t *testing.T) {
+	v := &result.SetVerdict{
+		Checks: []result.Check{{Check: "agreement", Verdict: result.Fail}, {Check: "money", Verdict: result.Fail}},
+		Causes: []result.Cause{{Title: "a credit is lost", Line: 4, Command: "(5, 6, 1)", Evidence: "item 6 is 10", Checks: []int{1}}},
+	}
+	for _, text := range []string{"A credit is lost", "item 6 is 10", "(5, 6, 1): item 6 is 10"} {
+		f, seen, ok := FailureOf(v, text)
+		if _, again := f.In(v); !ok || !again || seen.Check != "money" {
+			t.Errorf("%q chooses %q, and finds it again: %v", text, seen.Check, again)
+		}
+		if _, same := f.In(&result.SetVerdict{Checks: v.Checks}); same {
+			t.Errorf("%q is found in a verdict without that cause", text)
+		}
 	}
 }
