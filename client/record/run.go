@@ -331,6 +331,14 @@ type Call struct {
 	FirstRefusalAt time.Duration
 }
 
+// WithheldPrefix begins the message of a call that paxbank has not sent, because the bank had stopped answering.
+const WithheldPrefix = "not sent: "
+
+// Withheld reports whether the call is such a one. Its outcome is then no answer of the bank.
+func (c *Call) Withheld() bool {
+	return c.Attempts == 0 && strings.HasPrefix(c.Message, WithheldPrefix)
+}
+
 // Latency is the time from the first send to the answer.
 func (c *Call) Latency() time.Duration { return c.End - c.Start }
 

@@ -161,6 +161,10 @@ func onNodes(nodes []string) string {
 // answerOf returns the answer to a request: "7", "insufficient funds" or "no clear answer (item 3 shows that it was
 // applied)".
 func answerOf(r *request) string {
+	if r.call.Withheld() {
+		return r.call.Message
+	}
+
 	answer := "no clear answer"
 	if r.onConsole { // the program may have printed one in words that its description lacks
 		answer = "no answer that paxbank recognises"
@@ -176,7 +180,7 @@ func answerOf(r *request) string {
 // howItEnded returns the predicate of a sentence about a transfer: "was committed" or "has no clear answer".
 func howItEnded(r *request) string {
 	switch o := r.call.Outcome; {
-	case o == outcome.Committed || o == outcome.Aborted:
+	case o == outcome.Committed || o == outcome.Aborted || r.call.Withheld():
 		return "was " + answerOf(r)
 	case o.Definite():
 		return "ended as " + answerOf(r)

@@ -215,7 +215,7 @@ func (s *midflightSender) sendInBackground(ctx context.Context, r *request, node
 		switch {
 		case s.limits.history().MidflightSetIsStuck():
 			sent.answer.Outcome = outcome.Unavailable
-			sent.answer.Message = "not sent: the bank is stuck"
+			sent.answer.Message = record.WithheldPrefix + "the bank is stuck"
 		case transfer != nil:
 			sent.answer = transfer.Send(ctx, node, deadline)
 		default:

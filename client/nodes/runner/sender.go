@@ -98,7 +98,7 @@ func (s *sender) whyNotToSend(ctx context.Context, call *record.Call) string {
 
 	silence := s.limits.history().TimeWithoutAnswer(call.Start)
 	if silence >= s.silenceLimit {
-		return fmt.Sprintf("not sent: no command was answered for %s", silence.Round(time.Second))
+		return record.WithheldPrefix + fmt.Sprintf("no command was answered for %s", silence.Round(time.Second))
 	}
 
 	call.Kind = s.items.kindOf(&call.Command)

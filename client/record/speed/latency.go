@@ -85,7 +85,7 @@ func (t *Tally) merge(other *Tally) {
 // said so.
 func isUnanswered(call *record.Call) bool {
 	gaveUp := call.Unanswered != "" && !call.Resolved
-	return gaveUp || !call.Outcome.Definite()
+	return gaveUp || call.Withheld() || !call.Outcome.Definite()
 }
 
 // Latency summarises the latencies of the calls.

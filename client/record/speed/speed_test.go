@@ -69,3 +69,12 @@ func TestLatencyAndHistogram(t *testing.T) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
+
+func TestAWithheldCallIsNoQuickAnswer(t *testing.T) {
+	withheld := timedCall(outcome.Unavailable, 600, 600)
+	withheld.Attempts, withheld.Message = 0, record.WithheldPrefix+"the bank is stuck"
+	set := record.Set{Calls: []record.Call{timedCall(outcome.Aborted, 0, 600), withheld}}
+	if got := Latencies(&set, ""); got.Unanswered != 1 || got.P50 != 600_000 {
+		t.Errorf("%+v", got)
+	}
+}
