@@ -15,6 +15,7 @@ import (
 	"paxbank/client/report"
 	"paxbank/client/support/escape"
 	"paxbank/client/support/invoked"
+	"paxbank/client/support/textfmt"
 )
 
 // Campaign is a series of runs of one test set. It is also the content of repeat.json.
@@ -82,6 +83,8 @@ type notPassed struct {
 	Run     string         `json:"run"`
 	Verdict result.Verdict `json:"verdict"`
 	Check   result.Check   `json:"check"`
+
+	mistake string // for the screen
 }
 
 // newRun creates the directory of the i-th run.
@@ -121,11 +124,20 @@ func (k *Campaign) add(res *harness.Result, repeat func(v *result.SetVerdict) []
 			}
 			continue
 		}
-		s.NotPassed = append(s.NotPassed, notPassed{k.Runs[len(k.Runs)-1], v.Verdict, decisiveCheck(v)})
+		s.NotPassed = append(s.NotPassed, notPassed{k.Runs[len(k.Runs)-1], v.Verdict, decisiveCheck(v), firstMistake(v)})
 		s.repeat = repeat(v)
 		s.Repeat = escape.CommandLine(invoked.FromHere(s.repeat))
 	}
 	return passed
+}
+
+// firstMistake returns what a single run would say first about a set that did not pass.
+func firstMistake(v *result.SetVerdict) string {
+	found := report.Findings(v)
+	if len(found) == 0 {
+		return "no reason is known"
+	}
+	return found[0].Title + textfmt.If(found[0].Where() != "", "; %s", found[0].Where())
 }
 
 // decisiveCheck returns the first check that explains why a set did not pass.
@@ -165,20 +177,23 @@ func (k *Campaign) Print(w io.Writer) error {
 		if s.PassRate != nil {
 			rate = Percent(*s.PassRate)
 		}
-		rows = append(rows, []string{strconv.Itoa(s.Set), strconv.Itoa(s.Runs()), strconv.Itoa(s.Pass), strconv.Itoa(s.Fail), strconv.Itoa(s.Unknown),
-			rate, s.Interval.String(), string(s.Class), string(s.Verdict)})
+		verdict := string(s.Verdict) + textfmt.If(s.Class == Flaky, ", %s", Flaky)
+		rows = append(rows, []string{strconv.Itoa(s.Set), strconv.Itoa(s.Pass), strconv.Itoa(s.Fail), strconv.Itoa(s.Unknown),
+			rate, s.Interval.String(), verdict})
 	}
 	fmt.Fprintf(w, "Pass rates of %s in %d of %d runs\n", k.TestSet, len(k.Runs), k.Requested)
-	if err := report.PrintTable(w, []string{">Set", ">Runs", ">Pass", ">Fail", ">Unknown", ">Pass rate", "95 % interval", "Class", "Verdict"}, rows); err != nil {
+	if err := report.PrintTable(w, []string{">Set", ">Pass", ">Fail", ">Unknown", ">Pass rate", "Likely range", "Verdict"}, rows); err != nil {
 		return err
 	}
+	fmt.Fprintln(w, "The likely range is the 95 % confidence interval of the pass rate.")
 	if k.RepeatFailed {
-		fmt.Fprintln(w, "\nOnly the sets that did not pass in run 1 were repeated: rates and intervals are for these sets only, and include run 1.")
+		fmt.Fprintln(w, "Only the sets that did not pass in run 1 were repeated. Their rates include it.")
 	}
 	withoutFault := k.printWithoutFault(w)
 	k.printNotPassed(w)
 	passing := slices.DeleteFunc(slices.Clone(k.Sets), func(s repeatedSet) bool { return s.Verdict != result.Pass })
-	_, err := fmt.Fprintf(w, "\n%s: %s, %d of %d sets pass%s, flake budget %s\n", k.TestSet, k.Verdict, len(passing), len(k.Sets), withoutFault, k.FlakeBudget)
+	budget := textfmt.If(k.FlakeBudget != "0", ", with --flake-budget %s", k.FlakeBudget)
+	_, err := fmt.Fprintf(w, "\n%s: %s, %d of %d sets pass%s%s\n", k.TestSet, k.Verdict, len(passing), len(k.Sets), withoutFault, budget)
 	return err
 }
 
@@ -193,19 +208,22 @@ func (k *Campaign) printWithoutFault(w io.Writer) (tally string) {
 }
 
 func (k *Campaign) printNotPassed(w io.Writer) {
+	file, _ := w.(*os.File) // any other writer gets the default width
+	columns, _ := report.Size(file)
 	heading := "\nRuns that did not pass\n"
 	for i := range k.Sets {
 		s := &k.Sets[i]
 		for n, bad := range s.NotPassed {
 			if n == maxListed {
-				fmt.Fprintf(w, "         set %d: %d more runs, see repeat.json\n", s.Set, len(s.NotPassed)-n)
+				fmt.Fprintf(w, "Set %d: %d more runs are in repeat.json\n", s.Set, len(s.NotPassed)-n)
 				break
 			}
-			fmt.Fprintf(w, "%s%-7s  set %d, %s: %s\n", heading, bad.Verdict, s.Set, bad.Run, result.CheckLine(&bad.Check))
+			line := fmt.Sprintf("Set %d, %s: %s: %s", s.Set, bad.Run, bad.Verdict, bad.mistake)
+			fmt.Fprintln(w, heading+report.Wrap(escape.Text(line), columns))
 			heading = ""
 		}
 		if s.repeat != nil {
-			fmt.Fprintf(w, "         repeat set %d with: %s\n", s.Set, escape.CommandLine(s.repeat))
+			fmt.Fprintf(w, "Run set %d again: %s\n", s.Set, escape.CommandLine(s.repeat))
 		}
 	}
 }
