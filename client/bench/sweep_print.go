@@ -133,7 +133,7 @@ func (s *sweep) results() (all []*Result) {
 
 const (
 	queueFootnote = "* Mostly time in a queue, not the time that one operation alone takes."
-	passNote      = `"pass" means that paxbank checked the balances afterwards, and they were right.`
+	passNote      = "After each run that passed, paxbank checked the balances, and they were right."
 )
 
 // queued reports whether the latency of a point is mostly queueing.
