@@ -15,6 +15,9 @@ type failover struct {
 	Idle Duration `json:"idle_us,omitzero"`
 }
 
+// Length is for how long the failover counts.
+func (f failover) Length() time.Duration { return time.Duration(f.End - f.Start - f.Idle) }
+
 // AddFailover appends to Failovers.
 func (s *Set) AddFailover(cluster string, line int, start, end time.Duration, unfinished bool) {
 	s.Failovers = append(s.Failovers, failover{Cluster: cluster, Line: line, Start: Duration(start), End: Duration(end), Unfinished: unfinished})

@@ -127,11 +127,7 @@ func Annotations(w io.Writer, g *Grade) error {
 				if len(c.Lines) > 0 {
 					line = c.Lines[0]
 				}
-				message := fmt.Sprintf("want %s, got %s", orDash(c.Expected), orDash(c.Actual))
-				if c.Message != "" {
-					message += "\n" + c.Message
-				}
-				annotate(s, line, v, s.Name+": "+c.Demand(), message)
+				annotate(s, line, v, s.Name+": "+c.Demand(), whatWasSeen(c))
 			}
 		}
 		if n == before {

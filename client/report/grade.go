@@ -193,7 +193,7 @@ func FromRun(run *record.Run, verdicts []result.SetVerdict, planned ...Planned) 
 	missing := NotRun
 	switch {
 	case run.NodesFailed != "":
-		g.Note, missing = "nodes failed: "+run.NodesFailed, "not run: nodes failed"
+		g.Note, missing = run.NodesFailed, "not run: "+oneLine(nodesFailed(run), maxName)
 	case run.Interrupted:
 		g.Note, missing = "interrupted", "not run: interrupted"
 	case run.Error != "":

@@ -277,8 +277,8 @@ func TestChecksAreNotMoreSevereThanTheSection(t *testing.T) {
 		annotation              string
 	}{
 		{Section{Name: "s", Verdict: result.Pass, Sets: []GradedSet{bad}}, 1, 0, 0, ""},
-		{Section{Name: "s", Verdict: result.Unknown, Sets: []GradedSet{bad}}, 1, 0, 1, "::warning title=s%3A the money of the bank should add up::want -, got -%0Agone\n"},
-		{Section{Name: "s", Verdict: result.Fail, Sets: []GradedSet{bad}}, 1, 1, 0, "::error title=s%3A the money of the bank should add up::want -, got -%0Agone\n"},
+		{Section{Name: "s", Verdict: result.Unknown, Sets: []GradedSet{bad}}, 1, 0, 1, "::warning title=s%3A the money of the bank should add up::gone\n"},
+		{Section{Name: "s", Verdict: result.Fail, Sets: []GradedSet{bad}}, 1, 1, 0, "::error title=s%3A the money of the bank should add up::gone\n"},
 		{Section{Name: "s", Verdict: result.Fail, Output: "does not build\nx"}, 1, 1, 0, "::error title=s::does not build\n"},
 		{Section{Name: "s", Verdict: result.Unknown, Note: NotRun, TestSet: "t.csv", Line: 3}, 1, 0, 1, "::warning file=t.csv,line=3,title=s::not run yet\n"},
 	} {

@@ -203,9 +203,14 @@ func junitOf(c *result.Check) *junitDefect {
 		text += "\nfirst difference: " + c.FirstDifference
 	}
 	return &junitDefect{
-		Message: oneLine(fmt.Sprintf("want %s, got %s", orDash(c.Expected), orDash(c.Actual)), maxName),
+		Message: oneLine(firstLine(whatWasSeen(c)), maxName),
 		Type:    oneLine(c.Source+" "+c.Check, maxName), Text: lines(text, maxMessage),
 	}
+}
+
+// whatWasSeen returns the message of a check, or both its values if it has none.
+func whatWasSeen(c *result.Check) string {
+	return cmp.Or(c.Message, fmt.Sprintf("want %s, got %s", orDash(c.Expected), orDash(c.Actual)))
 }
 
 // firstLine returns the first line of the first text that is not empty.

@@ -91,7 +91,7 @@ func (p *printer) performance(run *record.Run, group int, moreNotes ...string) {
 	p.kindTable(whole)
 
 	p.performanceNotes(slices.Concat(
-		[]string{overlapNote(whole), marksNote(rows, whole), failoverNote(speed.Failovers("", run.Sets...).Latency())},
+		[]string{overlapNote(whole), marksNote(rows, whole), failoverNote(run.Sets)},
 		moreNotes, []string{leftOutNote(whole)}))
 }
 

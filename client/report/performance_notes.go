@@ -2,15 +2,20 @@ package report
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
+	"paxbank/client/record"
 	"paxbank/client/record/speed"
+	"paxbank/client/support/lists"
 	"paxbank/client/support/textfmt"
 )
 
-// maxPerformanceNotes are shown as text. Each fits a line of 80 columns. The pages have all.
+// maxPerformanceNotes are shown as text. The pages have all.
 const maxPerformanceNotes = 3
 
 // performanceNotes prints the notes that are not empty. The most important come first.
@@ -44,21 +49,47 @@ func marksNote(rows []speedRow, whole *speed.Speed) string {
 	return strings.Join(marks, ". ")
 }
 
-// failoverNote says how long clusters had no leader.
-func failoverNote(times speed.Latency) string {
-	longest := textfmt.Latency(times.Max)
-	if times.Unanswered > 0 { // paxbank stopped timing before a new leader worked
-		longest = "over " + longest
-	}
-
+// failoverNote says how long clusters could not serve, and from which event the longest of these times counts.
+func failoverNote(sets []record.Set) string {
+	times := speed.Failovers("", sets...).Latency()
 	switch times.Count {
 	case 0:
 		return ""
 	case 1:
-		return "Failover (from a lost leader or a regained majority to an answer): " + longest
+		return "Failover: " + longestFailover(sets)
 	}
-	return fmt.Sprintf("%d failovers (from a lost leader or a regained majority to an answer): mean %s, max %s",
-		times.Count, textfmt.Latency(times.Mean), longest)
+	return fmt.Sprintf("%d failovers, mean %s. The longest: %s", times.Count, textfmt.Latency(times.Mean), longestFailover(sets))
+}
+
+// longestFailover returns a text such as "c2 needed 513 ms after F(n4) in line 7".
+func longestFailover(sets []record.Set) (text string) {
+	longest := time.Duration(math.MinInt64)
+	for i := range sets {
+		for _, f := range sets[i].Failovers {
+			if f.Length() > longest {
+				longest = f.Length()
+				length := textfmt.If(f.Unfinished, "over ") + textfmt.Latency(float64(longest.Microseconds()))
+				text = fmt.Sprintf("%s needed %s after %s", f.Cluster, length, eventOnLine(&sets[i].Set, f.Line))
+			}
+		}
+	}
+	return text
+}
+
+// eventOnLine names what has begun a failover, given the line that the record has for it.
+func eventOnLine(set *testset.Set, line int) string {
+	switch line {
+	case 0:
+		return "it lost its leader"
+	case set.Line:
+		return fmt.Sprintf("set %d began", set.Number)
+	}
+
+	faults := lists.Filtered(set.Commands, func(c testset.Command) bool { return c.Line == line && c.Marker() })
+	if len(faults) != 1 {
+		return fmt.Sprintf("line %d", line)
+	}
+	return fmt.Sprintf("%s in line %d", faults[0].Text, line)
 }
 
 func lockNote(held speed.Latency) string {
@@ -73,9 +104,9 @@ func leftOutNote(whole *speed.Speed) string {
 	others := otherOutcomes(whole.Outcomes)
 	switch refused := whole.Outcomes[outcome.InsufficientFunds] + whole.Outcomes[outcome.Aborted]; {
 	case refused > 0:
-		return `"Succeeded" leaves out ` + others + ". If a set passes, its refusals are right"
+		return `"Succeeded" and "Throughput" leave out ` + others + ". If a set passes, its refusals are right"
 	case others != "":
-		return `"Succeeded" leaves out ` + others
+		return `"Succeeded" and "Throughput" leave out ` + others
 	}
 	return ""
 }

@@ -196,3 +196,13 @@ func TestEveryFileNamesTheSettingOfItsRun(t *testing.T) {
 		}
 	}
 }
+
+// An item that the bank has changed by mistake must not pass for one of the warm-up.
+func TestOnlyItemsOfTheWarmUpAreCalledSo(t *testing.T) {
+	set := sampleResult(t).Sets[0]
+	set.Midflight = &record.Midflight{}
+	set.Calls = []record.Call{{Command: testset.Command{From: 2, To: 9, WarmUp: true}}, {Command: testset.Command{From: 1, To: 3}}}
+	if got := itemsOfWarmUp(&set, []int64{1, 2, 3, 7, 9}); !slices.Equal(got, []string{"2", "9"}) {
+		t.Errorf("got %q", got)
+	}
+}

@@ -389,7 +389,7 @@ func PrintRun(w io.Writer, run *record.Run, rv *result.RunVerdict, opts Options)
 	p.mismatches("the expected file", rv.Sets)
 	p.excused(rv.Sets)
 	if run.NodesFailed != "" {
-		p.text("", 0, 2, "nodes failed: "+nodesFailed(run))
+		p.text("", 0, 2, "the run could not go on: "+nodesFailed(run))
 	}
 	if run.Interrupted {
 		p.printf("interrupted\n")

@@ -16,6 +16,7 @@ import (
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
+	"paxbank/client/support/lists"
 	"paxbank/client/support/textfmt"
 )
 
@@ -65,11 +66,25 @@ func printDB(w io.Writer, set *record.Set, limit int, wrong wrongItems) error {
 	}) {
 		p.footnote(true, "? means that the node did not report the balance")
 	}
-	warmedUp := len(set.OwnCalls()) < len(set.Calls)
-	p.footnote(warmedUp, "Items that the set does not name were used by paxbank's warm-up")
+	warmUp := itemsOfWarmUp(set, items)
+	p.footnote(len(warmUp) > 0, "paxbank's own warm-up transfers used the items "+strings.Join(warmUp, ", "))
 	p.footnote(len(items) < all,
 		fmt.Sprintf("Only %d of %d items are shown: %s. All are in summary.txt, beside the report", len(items), all, shown))
 	return p.err
+}
+
+// itemsOfWarmUp returns the names of those among some items that the warm-up of a set has used.
+func itemsOfWarmUp(set *record.Set, items []int64) (names []string) {
+	if set.Midflight == nil { // such a set has no warm-up, and may have millions of calls
+		return nil
+	}
+	used := map[int64]bool{}
+	for i := range set.Calls {
+		if c := &set.Calls[i].Command; c.WarmUp {
+			used[c.From], used[c.To] = true, true
+		}
+	}
+	return lists.Map(lists.Filtered(items, func(item int64) bool { return used[item] }), set.Topology.ItemName)
 }
 
 // none prints what an empty table means, if the nodes have reported its content.

@@ -1,11 +1,13 @@
 package dialogue
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"paxbank/client/record"
+	"paxbank/client/support/textfmt"
 )
 
 // samples are items, nodes and clusters that a set's bank has, for the examples.
@@ -42,9 +44,10 @@ func samplesOf(set *record.Set) samples {
 }
 
 // hint returns the line that introduces the commands.
-func hint(set *record.Set) string {
+func hint(set *record.Set, isLastSet bool) string {
 	s := samplesOf(set)
-	return fmt.Sprintf("Try PrintDB, PrintBalance(%s) or F(%s); help lists all commands. Enter runs the next set.", s.item, s.node)
+	enter := cmp.Or(textfmt.If(isLastSet, "ends the run"), "runs the next set")
+	return fmt.Sprintf("Try PrintDB, PrintBalance(%s) or F(%s); help lists all commands. Enter %s.", s.item, s.node, enter)
 }
 
 // help lists the commands that work on the bank of a set, with its own items and nodes. kept says that the

@@ -51,7 +51,7 @@ func (d *Dialogue) After(ctx context.Context, r *runner.Runner, p *plan.Plan, se
 	}
 	if isatty.IsTerminal(d.stdin.Fd()) && !d.explained {
 		d.explained = true
-		d.note("%s", hint(set))
+		d.note("%s", hint(set, len(later) == 0))
 	}
 	for {
 		line, ok := i.typed, true

@@ -139,7 +139,11 @@ func withoutUnproven(causes []result.Cause, findings []finding.Finding) (kept []
 
 	first := &findings[checksOfDropped[0]]
 	seen := textfmt.Excerpt(first.Message.String() + first.Quote.String())
-	return []result.Cause{notSettled.cause(seen, checksOfDropped)}
+	cause := notSettled.cause(seen, checksOfDropped)
+	if first.Row != nil {
+		pointAtRow(&cause, first, findings)
+	}
+	return []result.Cause{cause}
 }
 
 // atMost returns up to limit causes. If there are more, the last one stands for all the rest.

@@ -53,7 +53,7 @@ func Failovers(cluster string, sets ...record.Set) *Tally {
 	for i := range sets {
 		for _, failover := range sets[i].Failovers {
 			if cluster == "" || cluster == failover.Cluster {
-				tally.addLatency(time.Duration(failover.End-failover.Start-failover.Idle), !failover.Unfinished)
+				tally.addLatency(failover.Length(), !failover.Unfinished)
 			}
 		}
 	}

@@ -10,19 +10,19 @@
    <property name="setting" value="4 nodes in 2 clusters, 20 items with a balance of 10; strict rules; order conflict, fault pause"></property>
   </properties>
   <testcase name="n1 should hold no lock at the end" classname="sample.csv: Set 1" time="0.000">
-   <failure message="want 0, got 1" type="invariant clean end">locks on n1: 1 left, want 0 at the end (items 3)</failure>
+   <failure message="locks on n1: 1 left, want 0 at the end (items 3)" type="invariant clean end">locks on n1: 1 left, want 0 at the end (items 3)</failure>
   </testcase>
   <testcase name="the balance of item 3 should follow from the answers" classname="sample.csv: Set 1" time="0.000">
-   <failure message="want 80, got 79" type="invariant balance">item 3 on n1,n2: 79, want 80 (100 at the start, -20 by committed transfers): balances must match the committed transfers; touched by lines 3, 5&#xA;first difference: item 3 on n1: want 80, got 79</failure>
+   <failure message="item 3 on n1,n2: 79, want 80 (100 at the start, -20 by committed transfers): balances must match the committed transfers; touched by lines 3, 5" type="invariant balance">item 3 on n1,n2: 79, want 80 (100 at the start, -20 by committed transfers): balances must match the committed transfers; touched by lines 3, 5&#xA;first difference: item 3 on n1: want 80, got 79</failure>
   </testcase>
   <testcase name="the money of c1 should add up" classname="sample.csv: Set 1" time="0.000">
-   <failure message="want 170, got 169" type="invariant money">the items of c1 add up to 169 on n1, want 170 (-1), with every committed transfer counted on both sides</failure>
+   <failure message="the items of c1 add up to 169 on n1, want 170 (-1), with every committed transfer counted on both sides" type="invariant money">the items of c1 add up to 169 on n1, want 170 (-1), with every committed transfer counted on both sides</failure>
   </testcase>
   <testcase name="the balance of item 3 on n1, n2 should be right" classname="sample.csv: Set 1" time="0.000">
-   <failure message="want 80, got 79" type="oracle balance">item 3 on n1: want 80 (n1 is live and c1 has a majority, so it has applied everything), got 79; n2: want 80 (n2 is live and c1 has a majority, so it has applied everything), got 79; touched by lines 3, 5&#xA;first difference: n1: want 80, got 79</failure>
+   <failure message="item 3 on n1: want 80 (n1 is live and c1 has a majority, so it has applied everything), got 79; n2: want 80 (n2 is live and c1 has a majority, so it has applied everything), got 79; touched by lines 3… (3 more bytes)" type="oracle balance">item 3 on n1: want 80 (n1 is live and c1 has a majority, so it has applied everything), got 79; n2: want 80 (n2 is live and c1 has a majority, so it has applied everything), got 79; touched by lines 3, 5&#xA;first difference: n1: want 80, got 79</failure>
   </testcase>
   <testcase name="the balance of item 3 should be as in the expected file" classname="sample.csv: Set 1" time="0.000">
-   <failure message="want 80, got 79" type="expected balance">balance of item 3: expected 80, got 79 on n1 and n2</failure>
+   <failure message="balance of item 3: expected 80, got 79 on n1 and n2" type="expected balance">balance of item 3: expected 80, got 79 on n1 and n2</failure>
   </testcase>
   <testcase name="the live nodes of c1 should agree" classname="sample.csv: Set 1" time="0.000"></testcase>
   <testcase name="the balance of every item should be 0 or more" classname="sample.csv: Set 1" time="0.000"></testcase>
