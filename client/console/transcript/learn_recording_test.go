@@ -415,3 +415,18 @@ func TestNumberOfTheSetIsAskedFor(t *testing.T) {
 		}
 	}
 }
+
+func TestANodeThatIsRecoveredByHandCatchesUp(t *testing.T) {
+	const start = "> |pay 21 22 2|ok\n> |show 21|A!> |fail n3|down\n> |pay 31 32 1|ok\n> |"
+	for typed, right := range map[string]bool{
+		"recover n3|up\n> |show 31|n1: 9, n2: 9, n3: 9\n> ": true,
+		"recover n3|up\n> |show 31|n1: 9, n2: 9, n3: 8\n> ": false,
+		"show 31|n1: 9, n2: 9, n3: 10\n> ":                  true,
+		"show 31|n1: 9, n2: 9, n3: 9\n> ":                   false,
+	} {
+		glance := Learn(session(start+typed), twoSetRun(t)).Glance()
+		if len(glance.Balances) != 3 || glance.Balances[2].Right != right {
+			t.Errorf("%q: got %+v", typed, glance)
+		}
+	}
+}

@@ -29,8 +29,9 @@ type step struct {
 	item, node string  // that these stand for
 	runsSet    bool    // by one proposal
 
-	transfer *testset.Command // that was typed, or nil
-	set      int              // the position of that transfer's set in the typedRun
+	transfer   *testset.Command // that was typed, or nil
+	inTypedSet bool             // it is a transfer or a recovery of the typedRun
+	set        int              // the position of its set there
 }
 
 // stepsOf returns a step for each typed line of a recording.

@@ -11,7 +11,8 @@ import (
 //
 // A person types some transfers of the test set, or quite other ones, and asks for balances whenever they like. So the
 // answers are compared with what was typed before them, and not with the test set. Transfers that were typed in a row
-// form one set, and balances are kept from each such set to the next. typedRun notes the set of each transfer in its step.
+// form one set, and balances are kept from each such set to the next. A recovery begins a set too, since the node then
+// catches up. typedRun notes the set of each transfer and recovery in its step.
 func (l *learner) typedRun() *Run {
 	run := *l.run
 	run.Sets, run.On, run.Only, run.Keep = nil, nil, nil, true
@@ -20,12 +21,16 @@ func (l *learner) typedRun() *Run {
 	inRow := false
 	for i := range l.commands {
 		s := &l.commands[i]
+		wereDown := len(down)
 		if s.transfer == nil {
 			inRow = false
 			l.noteFault(s, down)
-			continue
 		}
 
+		hasRecovered := len(down) < wereDown && run.Sets != nil
+		if s.inTypedSet = s.transfer != nil || hasRecovered; !s.inTypedSet {
+			continue
+		}
 		if !inRow {
 			run.Sets = append(run.Sets, &testset.Set{Number: len(run.Sets) + 1, Live: l.nodesWithout(down)})
 			run.On = append(run.On, l.names.bank)
@@ -33,7 +38,9 @@ func (l *learner) typedRun() *Run {
 		inRow = true
 
 		s.set = len(run.Sets) - 1
-		run.Sets[s.set].Commands = append(run.Sets[s.set].Commands, *s.transfer)
+		if s.transfer != nil {
+			run.Sets[s.set].Commands = append(run.Sets[s.set].Commands, *s.transfer)
+		}
 	}
 
 	if run.Sets == nil {

@@ -127,7 +127,7 @@ func (l *learner) partsBySet(w way, ask *step) ([][]Part, *recordingEnd) {
 	for _, s := range l.commands {
 		s.runsSet = w.runsSet(&s)
 		switch {
-		case w.typed && s.transfer != nil:
+		case w.typed && s.inTypedSet:
 			at = s.set
 		case s.runsSet:
 			at++
