@@ -186,7 +186,7 @@ func (w *workspace) hasNewFiles() bool {
 	}
 	for name, now := range ownFiles(os.DirFS(w.policy.Work)) {
 		original, err := os.Stat(filepath.Join(w.options.project(), name))
-		if err != nil || !original.ModTime().Equal(now.ModTime()) {
+		if err != nil || now.ModTime().After(original.ModTime()) { // paxbank itself may have saved a draft in the original
 			return true
 		}
 	}

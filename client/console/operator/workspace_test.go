@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"paxbank/client/support/sandbox"
 	"paxbank/internal/testenv"
@@ -55,5 +57,23 @@ func TestAbsolutePathOfTheTestSetNeedsASandbox(t *testing.T) {
 	t.Parallel()
 	if err := startReading(t, laptop+"/t.csv", sandbox.None); !strings.Contains(fmt.Sprint(err), "needs a sandbox") {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestOnlyTheProgramsOwnWritesAreNewFiles(t *testing.T) {
+	project, copied := t.TempDir(), t.TempDir()
+	w := workspace{options: &Options{Project: project}, policy: &sandbox.Policy{Work: copied}, copyParent: copied}
+	save := func(dir string, second int64) {
+		path := filepath.Join(dir, "console.yaml.draft")
+		if err := errors.Join(os.WriteFile(path, nil, 0o644), os.Chtimes(path, time.Time{}, time.Unix(second, 0))); err != nil {
+			t.Fatal(err)
+		}
+	}
+	save(copied, 100)
+	if save(project, 200); w.hasNewFiles() {
+		t.Error("a file that was saved in the original counts")
+	}
+	if save(copied, 300); !w.hasNewFiles() {
+		t.Error("a file that was saved in the copy does not count")
 	}
 }
