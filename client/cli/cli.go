@@ -37,8 +37,8 @@ type commandLine struct {
 	Grade      gradeCommand      `cmd:"" help:"Build, run and grade submissions, unattended."`
 	Regrade    regradeCommand    `cmd:"" help:"Judge stored runs again, and say which scores change."`
 	Adapter    adapterCommand    `cmd:"" help:"Run a node that speaks lines of JSON instead of gRPC."`
-	Console    consoleCommand    `cmd:"" help:"For students: teach paxbank to type into your own client."`
-	Describe   describeCommand   `cmd:"" help:"For staff: teach paxbank to type into the client of a submission."`
+	Console    consoleCommand    `cmd:"" help:"Teach paxbank to type into your own client. Staff use describe."`
+	Describe   describeCommand   `cmd:"" help:"Teach paxbank to type into the client of a student's submission."`
 	Check      checkCommand      `cmd:"" help:"Find errors in test sets and expected files, without a run."`
 	Transcript transcriptCommand `cmd:"" help:"Judge the balances that a program printed, without running it."`
 	Bench      benchCommand      `cmd:"" help:"Measure throughput and latency, then check the balances."`

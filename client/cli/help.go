@@ -32,8 +32,8 @@ var commandGroups = []struct {
 }{
 	{"Run and compare", []string{"run", "testsets", "check", "expect", "view", "diff", "completion"}},
 	{"Measure", []string{"bench"}},
-	{"Test your bank", []string{"init", "doctor", "shrink", "explore", "adapter"}},
-	{"Grade a class", []string{"grade", "regrade", "transcript", "console", "describe"}},
+	{"Test your bank", []string{"init", "doctor", "console", "shrink", "explore", "adapter"}},
+	{"Grade a class", []string{"grade", "describe", "regrade", "transcript"}},
 }
 
 // newParser returns the parser of the command line. exited is called after help or the
