@@ -149,7 +149,7 @@ func (s *Sitting) obstacleOf(search *recipe.Search, last recipe.Recipe) finding 
 // simplest returns a recipe that has worked, without its servers if the client brings up as many by itself. Both sets
 // would run side by side where servers can share a port.
 func (s *Sitting) simplest(ctx context.Context, r recipe.Recipe, with outcome) recipe.Recipe {
-	s.say(s.Out, "   This works: %s, and the client waits for input.", with.bank.Sight)
+	s.say(s.Out, "   This works so far: %s, and the client waits for input.", with.bank.Sight)
 	defer fmt.Fprintln(s.Out)
 
 	given := s.Draft.given()

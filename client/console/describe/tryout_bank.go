@@ -22,12 +22,13 @@ func (b Bank) isUp() bool { return b.Seen >= b.nodes }
 
 // bankOf takes the endpoints of each step, and those of all programs, which include what a launch script has left.
 func bankOf(steps []step, nodes int, endpointsOf func(step int) supervisor.Endpoints, all supervisor.Endpoints) Bank {
-	count, up := map[kind]int{}, 0
+	count := map[kind]int{}
+	var missing []string
 	for i, s := range steps {
 		count[s.kind]++
-		// The servers behind a relay have no ports of their own.
-		if s.kind == server && endpointsOf(i) != (supervisor.Endpoints{}) {
-			up++
+		// The servers behind a relay have no ports of their own, but they have connections.
+		if s.kind == server && endpointsOf(i) == (supervisor.Endpoints{}) {
+			missing = append(missing, s.name)
 		}
 	}
 
@@ -36,7 +37,9 @@ func bankOf(steps []step, nodes int, endpointsOf func(step int) supervisor.Endpo
 	case !supervisor.KnowsPorts:
 		b.Seen, b.Sight = count[server], fmt.Sprintf("%d servers run (this system shows no ports)", count[server])
 	case count[server] > 0:
-		b.Seen, b.Sight = up, fmt.Sprintf("%d of the %d servers can be reached", up, count[server])
+		b.Seen = count[server] - len(missing)
+		b.Sight = fmt.Sprintf("%d of the %d servers came up", b.Seen, count[server]) +
+			textfmt.If(missing != nil, " (not %s)", textfmt.List(missing, textfmt.MaxNamed))
 	case count[further] > 0 && own.Ports > 0: // a client may have a port for each of its accounts
 		b.Seen = all.Ports - own.Ports + all.Connected
 		b.Sight = fmt.Sprintf("%s (the client on %d of them)", portsListen(all.Ports), own.Ports)

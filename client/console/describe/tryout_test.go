@@ -99,7 +99,7 @@ func TestWhatShowsThatServersHaveComeUp(t *testing.T) {
 	}{
 		"each listens":            {servers, []endpoints{port, port, port, {}}, endpoints{Ports: 3}, ""},
 		"each has a connection":   {servers, []endpoints{connection, connection, connection, port}, endpoints{Ports: 1, Connected: 3}, ""},
-		"two only run":            {servers, []endpoints{port, {}, {}, {Ports: 10}}, endpoints{Ports: 11}, "1 of the 3 servers can be reached"},
+		"two only run":            {servers, []endpoints{port, {}, {}, {Ports: 10}}, endpoints{Ports: 11}, "1 of the 3 servers came up (not n2, n3)"},
 		"the client has them":     {client, []endpoints{{Ports: 3}}, endpoints{Ports: 3}, ""},
 		"the client has none":     {client, []endpoints{{}}, endpoints{}, "the programs listen on 0 ports"},
 		"a script has left them":  {process, []endpoints{{}, {}}, endpoints{Ports: 1, Connected: 3}, ""},

@@ -63,11 +63,11 @@ func (w *watcher) learnToType(lines ...string) error {
 	c := w.options.Console
 	if !w.router.hasBegunSet() || c.SkipNext {
 		c.Load = slices.Concat(c.Load, lines)
-		return cmp.Or(w.learn("what to type after the start: "+shownKeys(c.Load), transcript.PatternsField("load", c.Load)), ErrChanged)
+		return cmp.Or(w.learn("what to type after the start: "+shownKeys(c.Load), transcript.CommandField("load", c.Load)), ErrChanged)
 	}
 	next := slices.Concat(c.NextLines(), lines)
 	c.BeforeNext, c.Next = next[:len(next)-1], next[len(next)-1]
-	return w.learn("what to type for each set: "+shownKeys(next), transcript.PatternsField("next", next))
+	return w.learn("what to type for each set: "+shownKeys(next), transcript.CommandField("next", next))
 }
 
 func shownKeys(lines []string) string { return strings.Join(lists.Map(lines, shownKey), ", ") }

@@ -51,6 +51,9 @@ func FormsField(forms Forms) Field {
 	return Field{Text: "forms: {" + strings.Join(entries, ", ") + "}", Sure: true, Why: "a person said whether these show balances"}
 }
 
+// CommandField returns a field with the lines that a person has typed.
+func CommandField(key string, lines Command) Field { return guess(key, lines.yaml(), taught) }
+
 // PatternsField returns a field with a list of patterns that were made from a person's examples.
 func PatternsField(key string, patterns []string) Field {
 	var all []string

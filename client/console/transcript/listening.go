@@ -77,7 +77,7 @@ func (p *Proposal) WithListening(l Listening, why string) *Proposal {
 	if entries == nil {
 		return p.without("listening").with()
 	}
-	return p.with(Field{Text: "listening: {" + strings.Join(entries, ", ") + "}", Sure: true, Why: "ports to wait for before each step of a start; " + why})
+	return p.with(Field{Text: "listening: {" + strings.Join(entries, ", ") + "}", Sure: true, Why: "paxbank starts each of these only when its ports are open; " + why})
 }
 
 // portRanges writes ascending ports as in 5001-5009, 6380.

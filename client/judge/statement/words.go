@@ -167,7 +167,7 @@ func answerOf(r *request) string {
 
 	answer := "no clear answer"
 	if r.onConsole { // the program may have printed one in words that its description lacks
-		answer = "no answer that paxbank recognises"
+		answer = "no answer that matches `outcome` in the description"
 	}
 	if r.call.Outcome == outcome.Value {
 		answer = strconv.FormatInt(r.call.Value, 10)
