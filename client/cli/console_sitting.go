@@ -15,6 +15,7 @@ import (
 	"paxbank/client/judge/result"
 	"paxbank/client/support/invoked"
 	"paxbank/client/support/sandbox"
+	"paxbank/client/support/textfmt"
 )
 
 // learning is a sitting of `console --learn` or `describe`, with its temporary files.
@@ -155,8 +156,9 @@ func reportSession(d *cli, p *transcript.Proposal, confirmed bool) (int, error) 
 	for _, n := range p.Read {
 		balances, sets = balances+n, sets+min(n, 1)
 	}
-	if balances > 0 {
-		d.note("Read back: %d balances in %d of %d sets, %s.", balances, sets, len(p.Read), p.Agreement())
+	if balances > 0 && p.WhyUnpredictable() == "" {
+		inSets := textfmt.If(p.Console.Type == nil, " in %d of %d sets", sets, len(p.Read)) // typed transfers form no sets
+		d.note("Read back: %d balances%s, %s.", balances, inSets, p.Agreement())
 	}
 	if missing := p.Console.Missing(); missing != "" {
 		d.note("For %s run --console it still lacks %s.", invoked.Name(), missing)

@@ -37,9 +37,15 @@ func (g *guide) Answered(r *transcript.Recording) <-chan operator.Remark {
 
 // remark shows what was read, and saves the draft. unread is a command whose answer may have balances, or "".
 func (g *guide) remark(out io.Writer, glance *transcript.Glance, unread string) {
-	if glance.Balances != nil {
+	switch why := g.proposal.WhyUnpredictable(); {
+	case why != "":
+		if g.once(why) {
+			g.say(out, "[paxbank] %s, so paxbank cannot tell which balances are right. The trial run will check "+
+				"what it has learned.", why)
+		}
+	case glance.Balances != nil:
 		g.tell(out, glance)
-	} else if unread != "" && g.once(unread) {
+	case unread != "" && g.once(unread):
 		g.say(out, "[paxbank] paxbank saw no balance there. If there was one, type `@ pick`.")
 	}
 	if err := g.save(); err != nil && g.once("saving") {

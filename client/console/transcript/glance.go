@@ -69,6 +69,13 @@ type recordingEnd struct {
 	last      step
 	set       int // the position of the set that has run last, or -1
 	predicted *oracle.Expectation
+
+	whyUnpredictable string
+}
+
+// WhyUnpredictable returns why the recording does not tell which balances a right bank prints, or "" if it does.
+func (p *Proposal) WhyUnpredictable() string {
+	return cmp.Or(p.end, &recordingEnd{}).whyUnpredictable
 }
 
 // wanted returns the values that can be right for a balance, if they are known. One without a node is taken for that of

@@ -430,3 +430,18 @@ func TestANodeThatIsRecoveredByHandCatchesUp(t *testing.T) {
 		}
 	}
 }
+
+func TestWhenARecordingTellsTheRightBalances(t *testing.T) {
+	for text, knows := range map[string]bool{
+		"> |next|> |b 21|A!> |pay 21 22 1|ok\n> |b 21|B!> ":                            false,
+		"> |pay 21 22 2|> |b 21|A!> |fail n2|> |pay 1 2 3|> |recover n2|> ":            true,
+		"> |pay 21 22 2|> |b 21|A!> |fail n2|> |fail n3|> |pay 1 2 3|> ":               true,
+		"> |pay 21 22 2|> |b 21|A!> |fail n2|> |fail n3|> |pay 1 2 3|> |recover n2|> ": false,
+		"> |next|> |b 21|A!> |next|> |b 31|B!> ":                                       true,
+		"> |pay 21 22 2|ok\n> |b 21|A!> |print log|> ":                                 true,
+	} {
+		if got := Proposals(session(text), twoSetRun(t), "start: bank {testset}\n")[0].WhyUnpredictable(); (got == "") != knows {
+			t.Errorf("%q: got %q", text, got)
+		}
+	}
+}

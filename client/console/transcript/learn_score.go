@@ -74,7 +74,9 @@ func (p *Proposal) score(run *Run, parts [][]Part) {
 
 		reading := bank.Read(p.Console, set, run.On[i], parts[i])
 		if p.end != nil && i == p.end.set {
-			p.end = &recordingEnd{run: p.end.run, last: p.end.last, set: i, predicted: reading.predicted}
+			end := *p.end // other proposals share it
+			end.predicted = reading.predicted
+			p.end = &end
 		}
 		r := reading.Record
 		p.Right[i], p.Wrong[i] = onconsole.CountPrintedBalances(&r)

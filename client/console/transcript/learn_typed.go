@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"paxbank/client/input/testset"
+	"paxbank/client/support/lists"
+	"paxbank/internal/topology"
 )
 
 // typedRun returns what a person has made the program do, if the transfers were typed. Otherwise it returns nil.
@@ -47,6 +49,50 @@ func (l *learner) typedRun() *Run {
 		return nil
 	}
 	return &run
+}
+
+// whyUnpredictable returns why the recording does not tell which balances are right, or "" if it does.
+func (l *learner) whyUnpredictable() string {
+	switch {
+	case l.mixesSetsAndTransfers():
+		return "You have run sets of the file and typed transfers too"
+	case l.mayCommitAfterRecovery():
+		return "A transfer that had no majority may commit after a recovery"
+	}
+	return ""
+}
+
+// mayCommitAfterRecovery reports whether a node was recovered after a transfer that was typed while some cluster had no
+// majority.
+func (l *learner) mayCommitAfterRecovery() bool {
+	down, isPending := map[string]bool{}, false
+	lacksMajority := func(c topology.Cluster) bool {
+		live := lists.Filtered(c.Nodes, func(n topology.Node) bool { return !down[n.ID] })
+		return 2*len(live) <= len(c.Nodes)
+	}
+
+	for i := range l.commands {
+		switch s := &l.commands[i]; {
+		case s.transfer != nil:
+			isPending = isPending || slices.ContainsFunc(l.names.bank.Clusters, lacksMajority)
+		case s.inTypedSet && isPending:
+			return true
+		default:
+			l.noteFault(s, down)
+		}
+	}
+	return false
+}
+
+// mixesSetsAndTransfers reports whether the person has typed transfers, and has also run sets of the file.
+func (l *learner) mixesSetsAndTransfers() bool {
+	isTransfer := func(s step) bool { return s.transfer != nil }
+	runsSet := func(s step) bool {
+		namesNothing := s.transfer == nil && s.item == "" && s.node == ""
+		return namesNothing && nextWords.MatchString(s.label()) && !printWords.MatchString(s.label())
+	}
+	readsFile := l.base.TakesTestSet() && l.base.Type == nil
+	return readsFile && slices.ContainsFunc(l.commands, isTransfer) && slices.ContainsFunc(l.commands, runsSet)
 }
 
 // noteFault notes in down that a command has failed or recovered a node.

@@ -136,7 +136,7 @@ func (l *learner) partsBySet(w way, ask *step) ([][]Part, *recordingEnd) {
 		}
 		last = s
 	}
-	return parts, &recordingEnd{run: l.run, last: last, set: min(at, len(parts)-1)}
+	return parts, &recordingEnd{run: l.run, last: last, set: min(at, len(parts)-1), whyUnpredictable: l.whyUnpredictable()}
 }
 
 // partsByHeading divides an output in which nothing was typed.
