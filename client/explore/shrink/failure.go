@@ -26,6 +26,7 @@ type Failure struct {
 // FailureOf returns the failure of the first failed check, or of the first one that
 // contains text, and the check itself. It returns false if there is none.
 func FailureOf(v *result.SetVerdict, text string) (Failure, result.Check, bool) {
+	text = placeOnScreen.ReplaceAllString(text, "")
 	for i := range v.Checks {
 		c := &v.Checks[i]
 		if c.Verdict != result.Fail {
@@ -74,17 +75,23 @@ func (f Failure) isAt(v *result.SetVerdict, i int) bool {
 // Expected reports whether a row of the expected file failed.
 func (f Failure) Expected() bool { return f.Source == result.SourceExpected }
 
-// textOfCheck returns all that the stored files and the reports say of the i-th check of a verdict, with its causes.
+// textOfCheck returns all that the stored files and the reports say of the i-th check of a verdict, with its causes
+// and the statement on its item.
 func textOfCheck(v *result.SetVerdict, i int) string {
 	c := &v.Checks[i]
 	texts := []string{
 		fmt.Sprintf("%s %s %s: want %s, got %s: %s", c.Source, c.Check, c.Target, c.Expected, c.Actual, c.Message),
-		result.CheckLine(c),
+		result.CheckLine(c), c.Rule,
+	}
+	for _, statement := range v.Statements {
+		if statement.Item == c.Item {
+			texts = append(texts, statement.Title)
+		}
 	}
 	for _, cause := range v.Causes {
 		if slices.Contains(cause.Checks, i) {
 			place := fmt.Sprintf("line %d %s", cause.Line, testset.InWords(cause.Command))
-			texts = append(texts, cause.Title, place+": "+cause.Evidence)
+			texts = append(texts, cause.Title, cause.Rule, place+": "+cause.Evidence)
 		}
 	}
 	return strings.Join(texts, " | ")
@@ -92,6 +99,9 @@ func textOfCheck(v *result.SetVerdict, i int) string {
 
 // folded returns a text in lower case and with single blanks, since a report capitalises and wraps it.
 func folded(text string) string { return strings.Join(strings.Fields(strings.ToLower(text)), " ") }
+
+// placeOnScreen matches how the screen begins a mistake: "Set 1: " or "t.csv:2: ".
+var placeOnScreen = regexp.MustCompile(`^\s*(Set \d+|\S+\.\w+:\d+): `)
 
 // lineNumbers matches "line 4", "line:4" and "lines 4, 7".
 var lineNumbers = regexp.MustCompile(`\blines?[ :]\d+(, \d+)*`)

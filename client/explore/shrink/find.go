@@ -13,6 +13,9 @@ import (
 	"paxbank/client/support/textfmt"
 )
 
+// maxOthers is how many failed checks are listed if --check names none of them.
+const maxOthers = 12
+
 // find runs the test set until one of its sets fails.
 func (s *shrinking) find(ctx context.Context) (bool, error) {
 	if s.LastVerdict != nil { // that failure has had its whole watch, and the result will have one
@@ -59,7 +62,8 @@ func (s *shrinking) find(ctx context.Context) (bool, error) {
 	}
 	s.Note("%s in %d runs (the last: %s): there is nothing to reduce", what, len(s.original), last)
 	if others != nil {
-		s.Note("These checks failed:\n  %s", strings.Join(lists.First(others, textfmt.MaxNamed), "\n  "))
+		s.Note("These checks failed:\n  %s", strings.Join(lists.First(others, maxOthers), "\n  ")+
+			textfmt.If(len(others) > maxOthers, "\n  and %d more", len(others)-maxOthers))
 	}
 	return false, nil
 }

@@ -110,9 +110,9 @@ func TestFailure(t *testing.T) {
 func TestTheWordsOfACauseChooseItsCheck(t *testing.T) {
 	v := &result.SetVerdict{
 		Checks: []result.Check{{Check: "agreement", Verdict: result.Fail}, {Check: "money", Verdict: result.Fail}},
-		Causes: []result.Cause{{Title: "a credit is lost", Line: 4, Command: "(5, 6, 1)", Evidence: "item 6 is 10", Checks: []int{1}}},
+		Causes: []result.Cause{{Title: "a credit is lost", Line: 4, Command: "(5, 6, 1)", Evidence: "item 6 is 10", Rule: "both sides change", Checks: []int{1}}},
 	}
-	for _, text := range []string{"A credit is lost", "item 6 is 10", "(5, 6, 1): item 6 is 10"} {
+	for _, text := range []string{"A credit is lost", "item 6 is 10", "t.csv:4: (5, 6, 1): item 6 is 10", "Set 1: a credit is lost", "both sides"} {
 		f, seen, ok := FailureOf(v, text)
 		if _, again := f.In(v); !ok || !again || seen.Check != "money" {
 			t.Errorf("%q chooses %q, and finds it again: %v", text, seen.Check, again)
