@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"paxbank/client/input/rowkind"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/result"
 	"paxbank/client/support/textfmt"
@@ -43,7 +44,7 @@ func resultOfRow(c *result.Check, bankFailed bool) string {
 		return "fail: the row is wrong"
 	case testset.Measured(c.Check):
 		return "fail: the bank misses this limit"
-	case bankFailed:
+	case bankFailed && rowkind.IsPredicted(c.Check): // a right bank may have other views than a row says
 		return "fail: the bank is wrong"
 	}
 	return "fail"

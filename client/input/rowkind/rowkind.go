@@ -60,7 +60,7 @@ var All = slices.Concat(
 		{Name: "outcome", Target: Command, Result: condition.Outcome, Origin: Predicted, Subject: outcomeOf},
 		{Name: "value", Target: Read, Result: condition.Whole, Origin: Predicted, Subject: valueOf},
 		{Name: "views", Target: Cluster, Result: condition.Whole, Origin: Reported, Subject: viewsOf},
-		measure(condition.Throughput, Selection, func(string) string { return "throughput per second" }),
+		measure(condition.Throughput, Selection, throughputOf),
 	},
 	latencies(),
 	[]Kind{
@@ -114,6 +114,13 @@ func valueOf(read string) string {
 
 func viewsOf(cluster string) string {
 	return "number of views (elections) in " + cmp.Or(cluster, "all clusters")
+}
+
+func throughputOf(selection string) string {
+	if selection == "" {
+		return "throughput per second"
+	}
+	return "throughput per second of " + Selected(selection)
 }
 
 func failoverOf(cluster string) string {

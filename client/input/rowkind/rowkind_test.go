@@ -34,3 +34,12 @@ func TestEveryKindIsComplete(t *testing.T) {
 		t.Errorf("the measured kinds are %v, but figures exist for %v", measured, condition.Measures)
 	}
 }
+
+// Reports name a row by its subject alone, so rows with different targets need different ones.
+func TestSubjectsDifferByTarget(t *testing.T) {
+	for _, kind := range All {
+		if kind.Subject("") == kind.Subject("cross") {
+			t.Errorf("%s: %q for both", kind.Name, kind.Subject(""))
+		}
+	}
+}

@@ -61,7 +61,7 @@ func wordsForMeasure(measure string) measureWords {
 		noCommand  = "the set has no such command, so there is nothing to measure"
 		noAnswer   = "some commands had no answer within the --deadline"
 		noFailover = "no failover was timed: that needs nodes that report their leaders, " +
-			"and a fault such as F(c1.leader)"
+			"and a fault that stops the leader of the row's cluster, such as LF"
 	)
 
 	switch measure {
