@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"paxbank/client/judge/result"
+	"paxbank/client/support/textfmt"
 )
 
 // The elements of JUnit XML, as defined by Jenkins and Surefire.
@@ -208,9 +209,9 @@ func junitOf(c *result.Check) *junitDefect {
 	}
 }
 
-// whatWasSeen returns the message of a check, or both its values if it has none.
+// whatWasSeen returns the message of a check, below a line with both values if the check shows them.
 func whatWasSeen(c *result.Check) string {
-	return cmp.Or(c.Message, fmt.Sprintf("want %s, got %s", orDash(c.Expected), orDash(c.Actual)))
+	return strings.TrimSpace(textfmt.If(showsValues(c), "want %s, got %s\n", orDash(c.Expected), orDash(c.Actual)) + c.Message)
 }
 
 // firstLine returns the first line of the first text that is not empty.

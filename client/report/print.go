@@ -305,11 +305,14 @@ func printChecks(w io.Writer, set int, v *result.SetVerdict, opts Options) error
 	return p.err
 }
 
-// headOf returns the demand of a check. It adds both values for an expected row, and where no message tells them.
+// headOf returns the demand of a check, with both values if the check shows them.
 func headOf(c *result.Check) string {
-	showsValues := c.Source == result.SourceExpected || c.Message == ""
-	return c.Demand() + textfmt.If(showsValues, ": expected %s, got %s", orDash(c.Expected), orDash(c.Actual))
+	return c.Demand() + textfmt.If(showsValues(c), ": expected %s, got %s", orDash(c.Expected), orDash(c.Actual))
 }
+
+// showsValues is true for an expected row, whose value the user has written, and where no message tells the values.
+// Those of other checks may be mere words, such as "one serial order" and "no".
+func showsValues(c *result.Check) bool { return c.Source == result.SourceExpected || c.Message == "" }
 
 // notPassed returns the checks that failed or are unknown.
 func notPassed(checks []result.Check) (list []*result.Check) {

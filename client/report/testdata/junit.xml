@@ -22,7 +22,7 @@
    <failure message="item 3 on n1: want 80 (n1 is live and c1 has a majority, so it has applied everything), got 79; n2: want 80 (n2 is live and c1 has a majority, so it has applied everything), got 79; touched by lines 3… (3 more bytes)" type="oracle balance">item 3 on n1: want 80 (n1 is live and c1 has a majority, so it has applied everything), got 79; n2: want 80 (n2 is live and c1 has a majority, so it has applied everything), got 79; touched by lines 3, 5&#xA;first difference: n1: want 80, got 79</failure>
   </testcase>
   <testcase name="the balance of item 3 should be as in the expected file" classname="sample.csv: Set 1" time="0.000">
-   <failure message="balance of item 3: expected 80, got 79 on n1 and n2" type="expected balance">balance of item 3: expected 80, got 79 on n1 and n2</failure>
+   <failure message="want 80, got 79" type="expected balance">balance of item 3: expected 80, got 79 on n1 and n2</failure>
   </testcase>
   <testcase name="the live nodes of c1 should agree" classname="sample.csv: Set 1" time="0.000"></testcase>
   <testcase name="the balance of every item should be 0 or more" classname="sample.csv: Set 1" time="0.000"></testcase>

@@ -19,7 +19,7 @@
   </properties>
   <testcase name="the money of c1 should add up" classname="Transfers" time="0.000"></testcase>
   <testcase name="the balance of item 3 should be as in the expected file" classname="Transfers" time="0.000">
-   <failure message="item 3 on n1: 79, n2: 79, want 80" type="expected balance">item 3 on n1: 79, n2: 79, want 80&#xA;first difference: n1: want 80, got 79</failure>
+   <failure message="want 80, got 79" type="expected balance">item 3 on n1: 79, n2: 79, want 80&#xA;first difference: n1: want 80, got 79</failure>
   </testcase>
  </testsuite>
  <testsuite name="Repeated, one of two" tests="2" failures="0" errors="0" skipped="0" time="0.000" timestamp="2026-11-22T10:00:00">
@@ -42,7 +42,7 @@
    <property name="containment" value="own pid, mount and network namespaces"></property>
   </properties>
   <testcase name="the balance of item 3 should be as in the expected file" classname="Secret" time="0.000">
-   <failure message="item 3 on n1: 79, n2: 79, want 80" type="expected balance">item 3 on n1: 79, n2: 79, want 80&#xA;first difference: n1: want 80, got 79</failure>
+   <failure message="want 80, got 79" type="expected balance">item 3 on n1: 79, n2: 79, want 80&#xA;first difference: n1: want 80, got 79</failure>
   </testcase>
  </testsuite>
  <testsuite name="Later" tests="1" failures="0" errors="0" skipped="0" time="0.000" timestamp="2026-11-22T10:00:00">
