@@ -33,7 +33,7 @@ func TestPaxbankTakesOver(t *testing.T) {
 		"a new question": {"printf 'Run 2 rows? '; read yes",
 			lines{{handedOver, "y"}, works}, `'Run \d+ rows\?\s*$': 'y'`},
 		"another prompt":   {"prompt='next: '", lines{{handedOver, "@ go"}, works}, `prompt: 'next:\s*$|^> '`},
-		"a missing line":   {"ran=0", lines{{handedOver, "sync\nshow 1\n@ go"}, works}, "next: ['go', 'sync']"},
+		"a missing line":   {"ran=0", lines{{handedOver, "sync\nshow 1\n@ go"}, works}, "next: [go, sync]"},
 		"the person skips": {"sleep 100", lines{{"skips this", endOfInput}}, "confirmed: no"},
 		"it crashes":       {"exit 3", lines{{"exit status 3", endOfInput}}, "confirmed: no"},
 	} {
