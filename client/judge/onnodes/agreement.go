@@ -99,9 +99,6 @@ func balancesDiffer(ev *Evidence, cluster int, node *record.Node, items []int64)
 		items[0], ev.Index.Balance(node, items[0]), node.ID, ev.Index.Balance(reference, items[0]), reference.ID)
 	f.Explain("live replicas %s (applied %d) and %s (applied %d) differ: %s",
 		reference.ID, reference.AppliedIndex, node.ID, node.AppliedIndex, examples)
-	if node.AppliedIndex == reference.AppliedIndex {
-		f.Add(" and determinism")
-	}
 	return withWhatLogsShow(f, ev, cluster, node)
 }
 

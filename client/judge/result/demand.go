@@ -18,7 +18,7 @@ import (
 // demands has the words for the checks whose stored form begins with a prefix. The first match counts. The rest of the
 // stored form takes the place of %s, or whole does if there is no rest. Words without %s get the rest in brackets.
 var demands = []struct{ prefix, words, whole string }{
-	{"invariant agreement", "the live nodes of %s should agree", "a cluster"},
+	{"invariant agreement", "the live nodes of a cluster should agree", ""},
 	{"invariant balance", "the balance of %s should follow from the answers", "every item"},
 	{"invariant claims nodes", "reads should return the balances that the nodes report", ""},
 	{"invariant claims performance", "the nodes' own figures should match the client's", ""},
@@ -60,8 +60,18 @@ var demands = []struct{ prefix, words, whole string }{
 	{"oracle witness", "one execution of the set should explain what the program prints", ""},
 }
 
-// Demand returns what the check demands, such as "the money of c1 should add up".
-func (c *Check) Demand() string { return DemandOf(c.Source + " " + c.Check + " " + c.Target) }
+// Demand returns what the check demands, such as "the money of c1 should add up". A set may have several
+// limits for one figure, so such a row is named with its limit.
+func (c *Check) Demand() string {
+	if c.IsLimit() && c.Expected != "" {
+		return "the " + rowkind.Of(c.Check).Subject(c.Target) + " should be " + c.Expected
+	}
+	return DemandOf(c.Source + " " + c.Check + " " + c.Target)
+}
+
+// IsLimit reports whether the check is an expected row about speed or views. Its author has chosen the value, which does
+// not follow from the test set.
+func (c *Check) IsLimit() bool { return c.Source == SourceExpected && !rowkind.IsPredicted(c.Check) }
 
 // DemandOf returns what a check demands, given its stored source, name and target, as in "invariant money c1". A check
 // that it does not know keeps that form.

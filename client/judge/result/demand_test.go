@@ -8,6 +8,7 @@ import (
 func TestDemandOf(t *testing.T) {
 	for stored, want := range map[string]string{
 		"invariant money total":                   "the money of the bank should add up",
+		"invariant agreement n3":                  "the live nodes of a cluster should agree (n3)",
 		"invariant money c1":                      "the money of c1 should add up",
 		"invariant clean end n1":                  "n1 should have no lock or open transfer at the end",
 		"invariant clean end locks@n4":            "n4 should hold no lock at the end",
@@ -26,6 +27,15 @@ func TestDemandOf(t *testing.T) {
 	} {
 		if got := DemandOf(stored); got != want {
 			t.Errorf("%s: got %q, want %q", stored, got, want)
+		}
+	}
+}
+
+func TestLimitsOfOneFigureHaveDifferentNames(t *testing.T) {
+	for _, limit := range []string{">=1", ">=1000"} {
+		row := Check{Source: SourceExpected, Check: "throughput", Expected: limit}
+		if got, want := row.Demand(), "the throughput per second should be "+limit; got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

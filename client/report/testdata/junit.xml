@@ -24,7 +24,7 @@
   <testcase name="the balance of item 3 should be as in the expected file" classname="sample.csv: Set 1" time="0.000">
    <failure message="want 80, got 79" type="expected balance">balance of item 3: expected 80, got 79 on n1 and n2</failure>
   </testcase>
-  <testcase name="the live nodes of c1 should agree" classname="sample.csv: Set 1" time="0.000"></testcase>
+  <testcase name="the live nodes of a cluster should agree (c1)" classname="sample.csv: Set 1" time="0.000"></testcase>
   <testcase name="the balance of every item should be 0 or more" classname="sample.csv: Set 1" time="0.000"></testcase>
   <testcase name="n2 should have no lock or open transfer at the end" classname="sample.csv: Set 1" time="0.000"></testcase>
   <testcase name="one order of the commands should explain all answers" classname="sample.csv: Set 1" time="0.000"></testcase>
