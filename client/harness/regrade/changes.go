@@ -39,6 +39,8 @@ type Change struct {
 	NewPoints float64        `json:"new_points"`
 	// Message is that of the new check, or of the old one if there is no new one.
 	Message string `json:"message"`
+
+	demand string
 }
 
 // Minor reports whether the change is only that a passing check without points was added
@@ -91,35 +93,55 @@ func (r *Regrade) Sets() []SetChange {
 	return out
 }
 
-// changes compares the checks of one set. Checks correspond if they have the same
-// source, name and target; if there are several of these, they correspond by position.
+// changes compares the checks of one set.
 func changes(before, now []result.Check) []Change {
-	type key struct{ source, check, target string }
-	keyOf := func(c *result.Check) key { return key{c.Source, c.Check, c.Target} }
-	left := map[key][]*result.Check{}
-	for i := range before {
-		k := keyOf(&before[i])
-		left[k] = append(left[k], &before[i])
-	}
+	// Failed checks are listed first, so the position tells nothing until those with equal values have been paired.
+	counterparts := map[*result.Check]*result.Check{}
+	pair(counterparts, before, now, func(c *result.Check) checkKey { return checkKey{c.Source, c.Check, c.Target, c.Expected} })
+	pair(counterparts, before, now, func(c *result.Check) checkKey { return checkKey{c.Source, c.Check, c.Target, ""} })
+
 	list := []Change{}
 	for i := range now {
-		n := &now[i]
-		c := Change{Source: n.Source, Check: n.Check, Target: n.Target, New: n.Verdict, NewPoints: n.Points, Message: n.Message}
-		k := keyOf(n)
-		if of := left[k]; len(of) > 0 {
-			c.Old, c.OldPoints = of[0].Verdict, of[0].Points
-			left[k] = of[1:]
+		c := changeOf(&now[i])
+		c.New, c.NewPoints = now[i].Verdict, now[i].Points
+		if old := counterparts[&now[i]]; old != nil {
+			c.Old, c.OldPoints = old.Verdict, old.Points
 		}
 		if c.Old != c.New || c.OldPoints != c.NewPoints {
 			list = append(list, c)
 		}
 	}
 	for i := range before {
-		b := &before[i]
-		if of := left[keyOf(b)]; len(of) > 0 && of[0] == b {
-			left[keyOf(b)] = of[1:]
-			list = append(list, Change{Source: b.Source, Check: b.Check, Target: b.Target, Old: b.Verdict, OldPoints: b.Points, Message: b.Message})
+		if old := &before[i]; counterparts[old] == nil {
+			c := changeOf(old)
+			c.Old, c.OldPoints = old.Verdict, old.Points
+			list = append(list, c)
 		}
 	}
 	return list
+}
+
+// changeOf returns a change that names a check, and has no verdicts yet.
+func changeOf(c *result.Check) Change {
+	return Change{Source: c.Source, Check: c.Check, Target: c.Target, Message: c.Message, demand: c.Demand()}
+}
+
+type checkKey struct{ source, check, target, expected string }
+
+// pair makes counterparts of the checks that have none yet and have the same key. Several with one key are paired by
+// position. counterparts has each pair in both directions.
+func pair(counterparts map[*result.Check]*result.Check, before, now []result.Check, keyOf func(*result.Check) checkKey) {
+	unpaired := map[checkKey][]*result.Check{}
+	for i := range before {
+		if old := &before[i]; counterparts[old] == nil {
+			unpaired[keyOf(old)] = append(unpaired[keyOf(old)], old)
+		}
+	}
+	for i := range now {
+		c, key := &now[i], keyOf(&now[i])
+		if candidates := unpaired[key]; counterparts[c] == nil && len(candidates) > 0 {
+			counterparts[c], counterparts[candidates[0]] = candidates[0], c
+			unpaired[key] = candidates[1:]
+		}
+	}
 }

@@ -124,10 +124,9 @@ func (c *SetChange) lines() []string {
 
 // line returns both verdicts of a check, its demand and the first line of its message.
 func (c *Change) line() string {
-	demand := result.DemandOf(c.Source + " " + c.Check + " " + c.Target)
 	message, _, _ := strings.Cut(c.Message, "\n")
 	verdicts := c.verdict(c.Old, c.OldPoints) + " → " + c.verdict(c.New, c.NewPoints)
-	return escape.Text("  " + verdicts + ": " + demand + textfmt.If(message != "", "; %s", message))
+	return escape.Text("  " + verdicts + ": " + c.demand + textfmt.If(message != "", "; %s", message))
 }
 
 // verdict formats one of the two verdicts, with its points if these changed.
