@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/input/rowkind"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/result"
 )
@@ -27,22 +26,27 @@ type Failure struct {
 // contains text, and the check itself. It returns false if there is none.
 func FailureOf(v *result.SetVerdict, text string) (Failure, result.Check, bool) {
 	text = placeOnScreen.ReplaceAllString(text, "")
+	text = strings.TrimSuffix(strings.TrimSpace(text), ".") // a report makes sentences of the notes
 	for i := range v.Checks {
 		c := &v.Checks[i]
-		if c.Verdict != result.Fail {
+		if !isReducible(c) {
 			continue
 		}
 		if text != "" && !strings.Contains(folded(textOfCheck(v, i)), folded(text)) {
 			continue
 		}
 		f := Failure{Source: c.Source, Check: c.Check, Text: text}
-		if c.Source == result.SourceExpected && rowkind.IsPredicted(c.Check) {
+		if f.Expected() {
 			f.Target, f.Actual = c.Target, c.Actual
 		}
 		return f, *c, true
 	}
 	return Failure{}, result.Check{}, false
 }
+
+// isReducible reports whether a check has failed in a way that a smaller set can show. A limit on speed or views was
+// chosen for the whole set: with fewer commands or nodes, a right bank can miss it too.
+func isReducible(c *result.Check) bool { return c.Verdict == result.Fail && !c.IsLimit() }
 
 // In returns the first check of a verdict with this failure; false if there is none.
 func (f Failure) In(v *result.SetVerdict) (result.Check, bool) {
@@ -60,7 +64,7 @@ func (f Failure) isAt(v *result.SetVerdict, i int) bool {
 	c := &v.Checks[i]
 	isSameKind := f.Source == c.Source && f.Check == c.Check
 	switch {
-	case c.Verdict != result.Fail:
+	case !isReducible(c):
 		return false
 	case f.Text != "":
 		namesLine := lineNumbers.MatchString(folded(f.Text)) // without its number, "line 4" is in many checks
@@ -84,8 +88,9 @@ func textOfCheck(v *result.SetVerdict, i int) string {
 		result.CheckLine(c), c.Rule,
 	}
 	for _, statement := range v.Statements {
-		if statement.Item == c.Item {
-			texts = append(texts, statement.Title)
+		if statement.Item == c.Item || slices.Contains(c.Items, statement.Item) {
+			texts = append(texts, statement.Title+". Its history:")
+			texts = append(texts, statement.Notes...)
 		}
 	}
 	for _, cause := range v.Causes {
@@ -100,22 +105,27 @@ func textOfCheck(v *result.SetVerdict, i int) string {
 // folded returns a text in lower case and with single blanks, since a report capitalises and wraps it.
 func folded(text string) string { return strings.Join(strings.Fields(strings.ToLower(text)), " ") }
 
-// placeOnScreen matches how the screen begins a mistake: "Set 1: " or "t.csv:2: ".
-var placeOnScreen = regexp.MustCompile(`^\s*(Set \d+|\S+\.\w+:\d+): `)
+// placeOnScreen matches how a report begins a mistake: "Set 1: ", "t.csv:2: " or "fail" in a column.
+var placeOnScreen = regexp.MustCompile(`^\s*(Set \d+:|\S+\.\w+:\d+:|fail ) `)
 
 // lineNumbers matches "line 4", "line:4" and "lines 4, 7".
 var lineNumbers = regexp.MustCompile(`\blines?[ :]\d+(, \d+)*`)
 
 func withoutLines(text string) string { return lineNumbers.ReplaceAllString(folded(text), "line") }
 
-// demandsOfFailures returns the demands of the checks that failed in some verdicts, each once.
-func demandsOfFailures(verdicts []result.SetVerdict) (demands []string) {
+// demandsOfFailures returns the demands of the checks that failed in some verdicts, each once. Those that cannot be
+// reduced are in limits.
+func demandsOfFailures(verdicts []result.SetVerdict) (reducible, limits []string) {
 	for i := range verdicts {
 		for _, c := range verdicts[i].Checks {
-			if c.Verdict == result.Fail && !slices.Contains(demands, c.Demand()) {
-				demands = append(demands, c.Demand())
+			list := &limits
+			if isReducible(&c) {
+				list = &reducible
+			}
+			if c.Verdict == result.Fail && !slices.Contains(*list, c.Demand()) {
+				*list = append(*list, c.Demand())
 			}
 		}
 	}
-	return demands
+	return reducible, limits
 }

@@ -21,7 +21,7 @@ func (s *shrinking) find(ctx context.Context) (bool, error) {
 	if s.LastVerdict != nil { // that failure has had its whole watch, and the result will have one
 		s.choose(s.LastVerdict)
 	}
-	var others []string // what has failed in the last run, although --check does not name it
+	var others, limits []string // what has failed in the last run, and was not chosen
 	for _, sets := range s.originals() {
 		p, err := s.plan, error(nil)
 		if len(sets) < len(s.plan.Sets) {
@@ -51,7 +51,13 @@ func (s *shrinking) find(ctx context.Context) (bool, error) {
 				return true, nil
 			}
 		}
-		others = demandsOfFailures(res.Verdicts)
+		others, limits = demandsOfFailures(res.Verdicts)
+	}
+	if limits != nil {
+		s.Note("Rows about speed or views are not reduced, since a right bank can miss them in a smaller set:\n  %s", listed(limits))
+		if others == nil {
+			return false, nil
+		}
 	}
 	what, last := "no set failed", result.Unknown
 	if s.Check != "" {
@@ -62,10 +68,15 @@ func (s *shrinking) find(ctx context.Context) (bool, error) {
 	}
 	s.Note("%s in %d runs (the last: %s): there is nothing to reduce", what, len(s.original), last)
 	if others != nil {
-		s.Note("These checks failed:\n  %s", strings.Join(lists.First(others, maxOthers), "\n  ")+
-			textfmt.If(len(others) > maxOthers, "\n  and %d more", len(others)-maxOthers))
+		s.Note("These checks failed:\n  %s", listed(others))
 	}
 	return false, nil
+}
+
+// listed returns the first demands, each on an indented line.
+func listed(demands []string) string {
+	return strings.Join(lists.First(demands, maxOthers), "\n  ") +
+		textfmt.If(len(demands) > maxOthers, "\n  and %d more", len(demands)-maxOthers)
 }
 
 // choose returns the failure of a verdict that candidates have to show, and spares them the watches that it has had.

@@ -87,7 +87,8 @@ func TestFailure(t *testing.T) {
 		{"its value has changed", row, "", failed(result.SourceExpected, "balance", "1", "10", ""), false},
 		{"another row", row, "", failed(result.SourceExpected, "balance", "2", "7", ""), false},
 		{"the command moved", line, "", failed(result.SourceExpected, "outcome", "line:3", "aborted", ""), true},
-		{"a latency is never the same", late, "", failed(result.SourceExpected, "p99", "", "35ms", ""), true},
+		{"the words in a limit", money, "should", late, false},
+		{"a line of summary.txt", money, "fail     the money of c2 should add up", money, true},
 	} {
 		f, seen, ok := FailureOf(verdict(result.Check{Verdict: result.Pass}, unknown, c.of), c.text)
 		if !ok || seen.Check != c.of.Check || seen.Target != c.of.Target {
@@ -101,6 +102,9 @@ func TestFailure(t *testing.T) {
 	if _, _, ok := FailureOf(verdict(unknown, result.Check{Verdict: result.Pass}), ""); ok {
 		t.Error("a failure of nothing")
 	}
+	if _, _, ok := FailureOf(verdict(late, failed(result.SourceExpected, "views", "c1", "1", "")), ""); ok {
+		t.Error("a limit is reduced, which a right bank may then miss")
+	}
 	if _, _, ok := FailureOf(verdict(money), "no such text"); ok {
 		t.Error("a failure that does not have the text")
 	}
@@ -109,10 +113,14 @@ func TestFailure(t *testing.T) {
 // The screen shows causes and no checks, so their words must choose a failure too.
 func TestTheWordsOfACauseChooseItsCheck(t *testing.T) {
 	v := &result.SetVerdict{
-		Checks: []result.Check{{Check: "agreement", Verdict: result.Fail}, {Check: "money", Verdict: result.Fail}},
-		Causes: []result.Cause{{Title: "a credit is lost", Line: 4, Command: "(5, 6, 1)", Evidence: "item 6 is 10", Rule: "both sides change", Checks: []int{1}}},
+		Checks:     []result.Check{{Check: "agreement", Verdict: result.Fail}, {Check: "money", Verdict: result.Fail, Items: []int64{6}}},
+		Statements: []result.Statement{{Item: 6, Title: "item 6 is wrong", Notes: []string{"it was not paid"}}},
+		Causes:     []result.Cause{{Title: "a credit is lost", Line: 4, Command: "(5, 6, 1)", Evidence: "item 6 is 10", Rule: "both sides change", Checks: []int{1}}},
 	}
-	for _, text := range []string{"A credit is lost", "item 6 is 10", "t.csv:4: (5, 6, 1): item 6 is 10", "Set 1: a credit is lost", "both sides"} {
+	for _, text := range []string{
+		"A credit is lost", "item 6 is 10", "t.csv:4: (5, 6, 1): item 6 is 10", "Set 1: a credit is lost", "both sides",
+		"Item 6 is wrong. Its history:", "It was not paid.",
+	} {
 		f, seen, ok := FailureOf(v, text)
 		if _, again := f.In(v); !ok || !again || seen.Check != "money" {
 			t.Errorf("%q chooses %q, and finds it again: %v", text, seen.Check, again)
