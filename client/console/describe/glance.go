@@ -170,12 +170,13 @@ func (g *guide) tell(out io.Writer, glance *transcript.Glance) {
 
 // summaryOf returns the sentences above the balances of an answer.
 func summaryOf(glance *transcript.Glance, bank *topology.Topology) string {
-	wrong, anyChanged := 0, false
+	wrong, anyChanged, allExact := 0, false, true
 	for _, b := range glance.Balances {
 		if !b.Right {
 			wrong++
 		}
 		anyChanged = anyChanged || b.Want != "" && b.Balance != bank.Balance(b.Item)
+		allExact = allExact && b.Exact
 	}
 
 	when := fmt.Sprintf("after set %d", glance.Set)
@@ -194,6 +195,8 @@ func summaryOf(glance *transcript.Glance, bank *topology.Topology) string {
 		return fmt.Sprintf("%s Wrong: %d.", read, wrong)
 	case !anyChanged:
 		return read + " Also print one that a transfer has certainly changed."
+	case !allExact:
+		return read + " Several values can be right, so only a run can judge the bank."
 	}
 	return read + " None is wrong."
 }

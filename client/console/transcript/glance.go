@@ -27,6 +27,8 @@ type Compared struct {
 	// Want is "" if the set leaves it open.
 	Want  string
 	Right bool
+	// Exact: no other value would be right.
+	Exact bool
 	// Untouched: no set so far names the item.
 	Untouched bool
 }
@@ -56,7 +58,7 @@ func (p *Proposal) Glance() (g Glance) {
 			want, known = p.end.wanted(b)
 		}
 		if c.Right = !known || want.Contains(b.Balance); known {
-			c.Want = want.String()
+			c.Want, c.Exact = want.String(), want.Lo == want.Hi
 		}
 		g.Balances = append(g.Balances, c)
 	}

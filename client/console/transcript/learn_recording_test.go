@@ -438,10 +438,38 @@ func TestWhenARecordingTellsTheRightBalances(t *testing.T) {
 		"> |pay 21 22 2|> |b 21|A!> |fail n2|> |fail n3|> |pay 1 2 3|> ":               true,
 		"> |pay 21 22 2|> |b 21|A!> |fail n2|> |fail n3|> |pay 1 2 3|> |recover n2|> ": false,
 		"> |next|> |b 21|A!> |next|> |b 31|B!> ":                                       true,
+		"> |pay 21 22 2|> |b 21|A!> |pya 21 22 1|?\n> |b 21|A!> ":                      false,
+		"> |pay 21 22 2|> |b 21|A!> |reset|> ":                                         false,
+		"> |reset|> |pay 21 22 2|> |b 21|A!> ":                                         true,
 		"> |pay 21 22 2|ok\n> |b 21|A!> |print log|> ":                                 true,
 	} {
 		if got := Proposals(session(text), twoSetRun(t), "start: bank {testset}\n")[0].WhyUnpredictable(); (got == "") != knows {
 			t.Errorf("%q: got %q", text, got)
 		}
+	}
+}
+
+func TestAMistypedCommandIsNotTakenForTheTransfer(t *testing.T) {
+	for _, text := range []string{
+		"> |pay 21 22 1|> |pay 21 22 1|> |b 21|A!> |pya 21 22 1|?\n> |b 21|A!> ",
+		"> |pya 21 22 2|?\n> |pay 21 22 2|> |b 21|A!> ",
+	} {
+		got := Proposals(session(text), twoSetRun(t), "start: bank\n")[0].YAML("")
+		if !strings.Contains(got, "transfer: 'pay {from} {to} {amount}'") {
+			t.Errorf("%q gives\n%s", text, got)
+		}
+	}
+}
+
+// The second transfer may be lost, or may have met a lock.
+func TestOneOfSeveralRightBalancesProvesNothing(t *testing.T) {
+	run := twoSetRun(t)
+	run.Order, run.Semantics = setting.Free, setting.Lenient
+	p := Proposals(session("> |pay 21 22 2|> |pay 21 22 1|> |b 21|A!> "), run, "start: bank\n")[0]
+	if got := p.Agreement(); !strings.Contains(got, "only a run can judge") {
+		t.Errorf("got %q", got)
+	}
+	if b := p.Glance().Balances; len(b) == 0 || !b[0].Right || b[0].Exact {
+		t.Errorf("got %+v", b)
 	}
 }

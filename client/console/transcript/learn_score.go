@@ -62,7 +62,7 @@ func (p *Proposal) score(run *Run, parts [][]Part) {
 	sets := len(parts)
 	p.Read, p.Right, p.Wrong = make([]int, sets), make([]int, sets), make([]int, sets)
 	p.Verdicts = make([]result.SetVerdict, sets)
-	p.moved, p.local = map[int64]bool{}, run.Rules.LocalExecution
+	p.moved, p.local, p.anyOpen = map[int64]bool{}, run.Rules.LocalExecution, false
 
 	bank := Bank{Order: run.Order, Semantics: run.Semantics, Keep: run.Keep, Rules: run.Rules}
 	for i, set := range run.Sets {
@@ -91,10 +91,11 @@ func (p *Proposal) score(run *Run, parts [][]Part) {
 	}
 }
 
-// noteMoved notes the right balances of a set that are not the initial ones.
+// noteMoved notes the right balances of a set that are not the initial ones, and whether any balance is left open.
 func (p *Proposal) noteMoved(r *record.Set, after *recordingEnd) {
 	for _, b := range r.Console.Balances {
 		want, known := after.wanted(b)
+		p.anyOpen = p.anyOpen || !known || want.Lo != want.Hi
 		if known && want.Contains(b.Balance) && b.Balance != r.Topology.Balance(b.Item) {
 			p.moved[b.Balance] = true
 		}
@@ -165,6 +166,8 @@ func (p *Proposal) Agreement() string {
 		return "but too few to be sure that these numbers are balances"
 	case wrong == 0 && p.moved != nil && len(p.moved) == 0:
 		return "but none has changed, so they confirm nothing"
+	case wrong == 0 && p.anyOpen:
+		return "but several values can be right, so only a run can judge the bank"
 	case wrong == 0:
 		return "all of them right"
 	case p.local:

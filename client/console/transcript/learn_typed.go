@@ -58,8 +58,42 @@ func (l *learner) whyUnpredictable() string {
 		return "You have run sets of the file and typed transfers too"
 	case l.mayCommitAfterRecovery():
 		return "A transfer that had no majority may commit after a recovery"
+	case len(l.transferSpellings()) > 1:
+		return "You have typed transfers in several ways, and one may be a mistake"
+	case l.resetsAfterTransfer():
+		return "You may have reset the bank"
 	}
 	return ""
+}
+
+// transferSpellings counts the typed transfers by their command.
+func (l *learner) transferSpellings() map[string]int {
+	uses := map[string]int{}
+	for i := range l.commands {
+		if s := &l.commands[i]; s.transfer != nil {
+			uses[s.lines.yaml()]++
+		}
+	}
+	return uses
+}
+
+// usualTransfer returns the command that was typed for most transfers, or nil if there is none. Of equal ones it takes
+// the last, since a person corrects a mistake.
+func (l *learner) usualTransfer(commands []*step) (usual *step) {
+	uses, most := l.transferSpellings(), 1
+	for _, s := range commands {
+		if n := uses[s.lines.yaml()]; n >= most {
+			usual, most = s, n
+		}
+	}
+	return usual
+}
+
+// resetsAfterTransfer reports whether a command that is named like a reset follows a typed transfer.
+func (l *learner) resetsAfterTransfer() bool {
+	first := slices.IndexFunc(l.commands, func(s step) bool { return s.transfer != nil })
+	resets := func(s step) bool { return resetWords.MatchString(s.label()) }
+	return first >= 0 && slices.ContainsFunc(l.commands[first:], resets)
 }
 
 // mayCommitAfterRecovery reports whether a node was recovered after a transfer that was typed while some cluster had no
@@ -123,11 +157,11 @@ func (l *learner) nodesWithout(down map[string]bool) (live []string) {
 
 // typedFields returns `type` if transfers were typed.
 func (l *learner) typedFields(commands []*step) []Field {
-	kinds := map[string]string{}
+	kinds, transfer := map[string]string{}, l.usualTransfer(commands)
 	for _, s := range commands {
 		lines := strings.ReplaceAll(s.lines.yaml(), ItemPlace, l.base.numbering.placeholder())
 		switch named := s.item != "" || s.node != ""; {
-		case s.lines.Has("{from}"):
+		case s == transfer:
 			kinds["transfer"] = "transfer: " + lines
 		case named && recoverWords.MatchString(s.label()):
 			kinds["recover"] = ", recover: " + lines

@@ -43,8 +43,7 @@ func (l *learner) waysToRun(ask *step) (ways []way) {
 		return nil
 	}
 	if typed := l.typedFields(commands); typed != nil {
-		transfer := slices.IndexFunc(commands, func(s *step) bool { return s.lines.Has("{from}") })
-		return []way{{fields: append(fields, typed...), next: commands[transfer], typed: true, runsFirst: true, commands: commands}}
+		return []way{{fields: append(fields, typed...), next: l.usualTransfer(commands), typed: true, runsFirst: true, commands: commands}}
 	}
 
 	for _, next := range commands {

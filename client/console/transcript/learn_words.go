@@ -25,6 +25,7 @@ const bareSetQuestion = `^\W*(?:(?:please|enter|choose|select|pick|input|type|ru
 var (
 	nextWords    = regexp.MustCompile(`(?i)next|run|process|proceed|continue|start|send|\bgo\b`)
 	printWords   = regexp.MustCompile(`(?i)print|show|view|log|perf|status|help|skip`)
+	resetWords   = regexp.MustCompile(`(?i)reset|flush|\bclear\b`)
 	quitWords    = regexp.MustCompile(`(?i)\b(?:quit|exit|stop|leave|shut ?down)\b`)
 	failWords    = regexp.MustCompile(`(?i)fail|crash|kill|down|disconnect|deactivate`)
 	recoverWords = regexp.MustCompile(`(?i)recover|revive|restore|\bup\b|\b(?:re)?(?:connect|activate)`)

@@ -22,6 +22,7 @@ type Proposal struct {
 	base      string         // the fields that the user gave
 	plausible int            // what speaks for it besides the balances
 	moved     map[int64]bool // the right balances that are not the initial ones
+	anyOpen   bool           // other values would be right too for some balance
 	local     bool           // the course has local execution
 	menu      string         // what the program had printed before the command for a set
 	script    script
