@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="testsets/walkthrough.csv" time="1.316" tests="109" failures="0" errors="0">
- <testsuite name="Set 1: a transfer across clusters" tests="33" failures="0" errors="0" skipped="0" time="0.278" timestamp="2027-01-05T21:12:10">
+<testsuites name="testsets/walkthrough.csv" time="1.341" tests="109" failures="0" errors="0">
+ <testsuite name="Set 1: a transfer across clusters" tests="33" failures="0" errors="0" skipped="0" time="0.305" timestamp="2027-01-06T06:37:08">
   <properties>
    <property name="testset" value="testsets/walkthrough.csv"></property>
    <property name="verdict" value="pass"></property>
@@ -16,9 +16,9 @@
   <testcase name="the money of c2 should add up" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
   <testcase name="the money of c3 should add up" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
   <testcase name="the money of the bank should add up" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
-  <testcase name="the live nodes of c1 should agree" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
-  <testcase name="the live nodes of c2 should agree" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
-  <testcase name="the live nodes of c3 should agree" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
+  <testcase name="the live nodes of a cluster should agree (c1)" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
+  <testcase name="the live nodes of a cluster should agree (c2)" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
+  <testcase name="the live nodes of a cluster should agree (c3)" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
   <testcase name="the balance of every item should be 0 or more" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
   <testcase name="n1 should have no lock or open transfer at the end" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
   <testcase name="n2 should have no lock or open transfer at the end" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
@@ -41,11 +41,11 @@
   <testcase name="the balance of item 3001 on n4 should be as in the expected file" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
   <testcase name="the balance of item 3001 on n5 should be as in the expected file" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
   <testcase name="the balance of item 3001 on n6 should be as in the expected file" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
-  <testcase name="the number of views (elections) in c1 should be as in the expected file" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
-  <testcase name="the number of views (elections) in c2 should be as in the expected file" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
-  <testcase name="the number of views (elections) in c3 should be as in the expected file" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
+  <testcase name="the number of views (elections) in c1 should be 1" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
+  <testcase name="the number of views (elections) in c2 should be 1" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
+  <testcase name="the number of views (elections) in c3 should be 1" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
  </testsuite>
- <testsuite name="Set 2: the receiver&#39;s cluster has no majority" tests="36" failures="0" errors="0" skipped="0" time="0.567" timestamp="2027-01-05T21:12:10">
+ <testsuite name="Set 2: the receiver&#39;s cluster has no majority" tests="36" failures="0" errors="0" skipped="0" time="0.554" timestamp="2027-01-06T06:37:08">
   <properties>
    <property name="testset" value="testsets/walkthrough.csv"></property>
    <property name="verdict" value="pass"></property>
@@ -61,9 +61,9 @@
   <testcase name="the money of c2 should add up" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
   <testcase name="the money of c3 should add up" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
   <testcase name="the money of the bank should add up" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
-  <testcase name="the live nodes of c1 should agree" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
-  <testcase name="the live nodes of c2 should agree" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
-  <testcase name="the live nodes of c3 should agree" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
+  <testcase name="the live nodes of a cluster should agree (c1)" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
+  <testcase name="the live nodes of a cluster should agree (c2)" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
+  <testcase name="the live nodes of a cluster should agree (c3)" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
   <testcase name="the balance of every item should be 0 or more" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
   <testcase name="n1 should have no lock or open transfer at the end" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
   <testcase name="n2 should have no lock or open transfer at the end" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
@@ -90,10 +90,10 @@
   <testcase name="the balance of item 3001 on n4 should be as in the expected file" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
   <testcase name="the balance of item 3001 on n5 should be as in the expected file" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
   <testcase name="the balance of item 3001 on n6 should be as in the expected file" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
-  <testcase name="the number of views (elections) in c1 should be as in the expected file" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
-  <testcase name="the number of views (elections) in c3 should be as in the expected file" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
+  <testcase name="the number of views (elections) in c1 should be 1" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
+  <testcase name="the number of views (elections) in c3 should be 1" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
  </testsuite>
- <testsuite name="Set 3: transfers that lack the money" tests="40" failures="0" errors="0" skipped="0" time="0.231" timestamp="2027-01-05T21:12:10">
+ <testsuite name="Set 3: transfers that lack the money" tests="40" failures="0" errors="0" skipped="0" time="0.236" timestamp="2027-01-06T06:37:08">
   <properties>
    <property name="testset" value="testsets/walkthrough.csv"></property>
    <property name="verdict" value="pass"></property>
@@ -109,9 +109,9 @@
   <testcase name="the money of c2 should add up" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
   <testcase name="the money of c3 should add up" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
   <testcase name="the money of the bank should add up" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
-  <testcase name="the live nodes of c1 should agree" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
-  <testcase name="the live nodes of c2 should agree" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
-  <testcase name="the live nodes of c3 should agree" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
+  <testcase name="the live nodes of a cluster should agree (c1)" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
+  <testcase name="the live nodes of a cluster should agree (c2)" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
+  <testcase name="the live nodes of a cluster should agree (c3)" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
   <testcase name="the balance of every item should be 0 or more" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
   <testcase name="n1 should have no lock or open transfer at the end" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
   <testcase name="n2 should have no lock or open transfer at the end" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
@@ -141,8 +141,8 @@
   <testcase name="the balance of item 1001 should be as in the expected file" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
   <testcase name="the balance of item 3001 should be as in the expected file" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
   <testcase name="the balance of item 5001 should be as in the expected file" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
-  <testcase name="the number of views (elections) in c1 should be as in the expected file" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
-  <testcase name="the number of views (elections) in c2 should be as in the expected file" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
-  <testcase name="the number of views (elections) in c3 should be as in the expected file" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
+  <testcase name="the number of views (elections) in c1 should be 1" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
+  <testcase name="the number of views (elections) in c2 should be 1" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
+  <testcase name="the number of views (elections) in c3 should be 1" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
  </testsuite>
 </testsuites>
