@@ -5,13 +5,13 @@
 
 # BASE needs apt; only Debian 13 was tested. Of GO, only the directory /usr/local/go is used.
 ARG BASE=docker.io/library/debian:trixie-slim
-ARG GO=docker.io/library/golang:1.26-trixie
+ARG GO=docker.io/library/golang:1.27-trixie
 
 FROM ${GO} AS go
 
 FROM ${BASE} AS compilers
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-        bubblewrap build-essential ca-certificates cargo cmake curl default-jdk-headless git maven nodejs npm \
+        bubblewrap build-essential ca-certificates cargo cmake curl git maven nodejs npm openjdk-25-jdk-headless \
         procps protobuf-compiler python3-dev python3-pip python3-venv python-is-python3 tini unzip \
     && rm -rf /var/lib/apt/lists/*
 COPY --from=go /usr/local/go /usr/local/go

@@ -59,7 +59,7 @@ jobs:
           cache: false # that cache is one for all jobs, which compile different things
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
       - uses: actions/cache@v5
         with:
           path: |

@@ -23,7 +23,7 @@ from typing import Any
 ARCHIVE = "https://github.com/YOUR-COURSE/paxbank/releases/download/v1.0.0/paxbank-client_1.0.0_linux_amd64.tar.gz"
 SHA256 = "CHECKSUM"
 # The Go that the starter needs. An older one on the runner is replaced by it.
-GO = "1.26.0"
+GO = "1.27.0"
 # Classroom 50 ends a job after 15 minutes, and then publishes nothing.
 SECONDS = 13 * 60
 

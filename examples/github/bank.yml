@@ -18,11 +18,11 @@ jobs:
       - name: Check out the submission
         uses: actions/checkout@v6
 
-      # The runner's own Go may be older than the starter needs. Add the other languages of your class here.
+      # The runner's own compilers may be older than the starters need. Add the other languages of your class here.
       - name: Set up Go
         uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false
 
       - name: Run the test sets

@@ -31,11 +31,11 @@ jobs:
           echo "$SHA256  client.tar.gz" | sha256sum --check --quiet
           mkdir -p client && tar -xzf client.tar.gz -C client --strip-components=1
 
-      # The runner's own Go may be older than the starter needs. Add the other languages of your class here.
+      # The runner's own compilers may be older than the starters need. Add the other languages of your class here.
       - name: Set up Go
         uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false
 
       - name: Prepare the sandbox

@@ -48,15 +48,15 @@ type tool struct{ program, install string }
 
 // Languages are the languages that there are projects for.
 var Languages = []Language{
-	{"go", "Go", []tool{{"go", "install Go 1.26 or newer (https://go.dev/dl)"}}},
+	{"go", "Go", []tool{{"go", "install Go 1.27 or newer (https://go.dev/dl)"}}},
 	{"node", "Node.js", []tool{
-		{"node", "install Node.js 18 or newer (https://nodejs.org)"},
+		{"node", "install Node.js 26 or newer (https://nodejs.org)"},
 		{"npm", "install npm, which comes with most packages of Node.js"},
 	}},
-	{"python", "Python", []tool{{"python3", "install Python 3.9 or newer (https://www.python.org/downloads)"}}},
+	{"python", "Python", []tool{{"python3", "install Python 3.15 or newer (https://www.python.org/downloads)"}}},
 	{"java", "Java", []tool{
-		{"javac", "install a JDK, version 17 or newer (https://adoptium.net)"},
-		{"mvn", "install Maven (https://maven.apache.org/install.html)"},
+		{"javac", "install a JDK, version 25 or newer (https://adoptium.net)"},
+		{"mvn", "install Maven 3.10 or newer (https://maven.apache.org/install.html)"},
 	}},
 }
 
