@@ -80,8 +80,7 @@ func exitCode(err error) int {
 		return 0
 	}
 	fmt.Fprintf(os.Stderr, "server: %v\n", err)
-	var f *failure
-	if errors.As(err, &f) {
+	if f, ok := errors.AsType[*failure](err); ok {
 		return f.code
 	}
 	return exitSoftware

@@ -50,11 +50,9 @@ func fake(t *testing.T) *fakebank.Bank {
 	return b
 }
 
-func ptr[T any](v T) *T { return &v }
-
 // small returns a short benchmark.
 func small() *Command {
-	return &Command{Transactions: ptr(int64(400)), Clients: ptr(4), Inflight: ptr(8), Arrivals: "poisson", Fault: faultPause,
+	return &Command{Transactions: new(int64(400)), Clients: new(4), Inflight: new(8), Arrivals: "poisson", Fault: faultPause,
 		Seed: 1, Repeat: 1, Deadline: 30 * time.Second, JSON: true}
 }
 
@@ -108,7 +106,7 @@ func TestEveryWayOfSubmission(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			b, c := fake(t), small()
-			c.Read, c.Cross = ptr(20.0), ptr(30.0)
+			c.Read, c.Cross = new(20.0), new(30.0)
 			change(c, b)
 			code, result := benchmark(t, c, b)
 			if code != exitPass {
@@ -130,7 +128,7 @@ var timeUnits = []time.Duration{100 * time.Millisecond, 4 * time.Second}
 func TestDurationAndWarmup(t *testing.T) {
 	for _, unit := range timeUnits {
 		b, c := fake(t), small()
-		c.Transactions, c.Duration, c.Warmup = nil, ptr(3*unit), ptr(2*unit)
+		c.Transactions, c.Duration, c.Warmup = nil, new(3*unit), new(2*unit)
 		_, result := benchmark(t, c, b)
 		expect(t, result, map[string]any{"money_ok": true})
 		// The nodes also received the transfers of the warm-up.
@@ -158,8 +156,8 @@ func TestItemsMoveUnderLoad(t *testing.T) {
 			}
 			return reply
 		}
-		c.Transactions, c.Duration, c.Warmup = nil, ptr(4*unit), ptr(time.Duration(0))
-		c.Groups, c.Reshard = ptr(20), 3*unit/2
+		c.Transactions, c.Duration, c.Warmup = nil, new(4*unit), new(time.Duration(0))
+		c.Groups, c.Reshard = new(20), 3*unit/2
 		code, result := benchmark(t, c, b)
 		expect(t, result, map[string]any{"money_ok": true, "balances_ok": true})
 		if history > 0 && code != exitUnknown && at(t, result, "resharding.moved") == 30.0 {
@@ -176,7 +174,7 @@ func TestItemsMoveUnderLoad(t *testing.T) {
 func TestLatencyFromTheIntendedStart(t *testing.T) {
 	const stall = 300 * time.Millisecond
 	b, c := fake(t), small()
-	c.Rate, c.Arrivals, c.Transactions, c.Inflight, c.Clients = 500, "constant", ptr(int64(300)), ptr(1), ptr(1)
+	c.Rate, c.Arrivals, c.Transactions, c.Inflight, c.Clients = 500, "constant", new(int64(300)), new(1), new(1)
 	first := true
 	b.Decide = func(string, *pb.TransactionRequest) fakebank.Fate {
 		if first {
@@ -199,7 +197,7 @@ func TestUnknownOutcomesAreSettled(t *testing.T) {
 	for _, unary := range []bool{false, true} {
 		for _, fate := range []fakebank.Fate{fakebank.Swallow, fakebank.DoSilently, fakebank.Doubt} {
 			b, c := fake(t), small()
-			c.Unary, c.Deadline, c.Cross = unary, 100*time.Millisecond, ptr(10.0)
+			c.Unary, c.Deadline, c.Cross = unary, 100*time.Millisecond, new(10.0)
 			lost := map[uint64]bool{}
 			n := 0
 			b.Decide = func(_ string, q *pb.TransactionRequest) fakebank.Fate {
@@ -262,8 +260,8 @@ func TestLeaderIsDiscovered(t *testing.T) {
 // commitsAfterFaults fails two leaders, and reports whether each fault was followed by a commit.
 func commitsAfterFaults(t *testing.T, unary bool, unit time.Duration) bool {
 	b, c := fake(t), small()
-	c.Unary, c.Read, c.Cross = unary, ptr(10.0), ptr(20.0)
-	c.Transactions, c.Duration, c.Warmup = nil, ptr(6*unit), ptr(time.Duration(0))
+	c.Unary, c.Read, c.Cross = unary, new(10.0), new(20.0)
+	c.Transactions, c.Duration, c.Warmup = nil, new(6*unit), new(time.Duration(0))
 	c.Fail, c.Recover = []string{fmt.Sprint("n1@", unit), fmt.Sprint("n4@", 2*unit)}, []string{fmt.Sprint("n1@", 3*unit)}
 	code, result := benchmark(t, c, b)
 	expect(t, result, map[string]any{"money_ok": true, "replicas_equal": true, "balances_ok": true})
@@ -296,14 +294,14 @@ func TestUniformRowOfRefusalsIsVoid(t *testing.T) {
 	}
 	expect(t, result, map[string]any{"verdict": Void, "committed_per_s": nil, "counts.aborted": 40.0, "money_ok": true})
 	n = 0
-	c.Skew = ptr(0.9)
+	c.Skew = new(0.9)
 	_, result = benchmark(t, c, b)
 	expect(t, result, map[string]any{"verdict": Pass, "counts.aborted": 40.0})
 }
 
 func TestRepeatAndFiles(t *testing.T) {
 	b, c := fake(t), small()
-	c.Repeat, c.JSON, c.Cross, c.Read = 6, false, ptr(20.0), ptr(10.0)
+	c.Repeat, c.JSON, c.Cross, c.Read = 6, false, new(20.0), new(10.0)
 	dir := t.TempDir()
 	var out bytes.Buffer
 	code, err := c.Run(context.Background(), Env{Stdout: &out, Stderr: os.Stderr, Topology: b.Topology(), Attach: true, Dir: dir})

@@ -16,7 +16,7 @@ func sixRuns(speed, step float64) *Result {
 	for i := range 6 {
 		v := speed * (1 + step*(float64(i)-2.5))
 		run := answered(workload.Intra, 100, time.Duration(1e6/v))
-		run.CommittedPerS = ptr(1000 * v)
+		run.CommittedPerS = new(1000 * v)
 		runs = append(runs, run)
 	}
 	r := resultOf(runs...)
@@ -25,7 +25,7 @@ func sixRuns(speed, step float64) *Result {
 }
 
 func busy(r *Result) *Result {
-	r.Runs[0].Busy, r.Runs[0].OtherCPUPercent = true, ptr(80.0)
+	r.Runs[0].Busy, r.Runs[0].OtherCPUPercent = true, new(80.0)
 	return r
 }
 

@@ -66,7 +66,7 @@ func TestComparisonIsHonest(t *testing.T) {
 func TestNoFigureIsComparedUnderLoadsThatPaxbankChose(t *testing.T) {
 	under := func(inflight int, change func(*Settings)) *Result {
 		r := withLightLoad(time.Duration(inflight)*time.Millisecond, time.Millisecond)
-		r.FsyncsPerS, r.Settings.Inflight = ptr(float64(inflight)), inflight
+		r.FsyncsPerS, r.Settings.Inflight = new(float64(inflight)), inflight
 		change(&r.Settings)
 		return r
 	}

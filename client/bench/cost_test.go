@@ -34,7 +34,7 @@ func TestCostOfTheReferenceServer(t *testing.T) {
 }
 
 func TestCostThresholds(t *testing.T) {
-	right, wrong := &audit{money: ptr(true)}, &audit{money: ptr(false)}
+	right, wrong := &audit{money: new(true)}, &audit{money: new(false)}
 	for _, c := range []struct {
 		limit        string
 		audit        *audit

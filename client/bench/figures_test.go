@@ -21,8 +21,8 @@ func TestScreenExitCodeAndJSONAgree(t *testing.T) {
 		run := answered(workload.Intra, 990, time.Millisecond)
 		run.Counts.Aborted, run.Counts.InsufficientFunds, run.Due = 5, 5, 1000
 		run.Faults = []FaultResult{
-			{cluster: "c1", FailoverMillis: ptr(600.0)}, {cluster: "c1", FailoverMillis: ptr(20.0)},
-			{cluster: "c2", FailoverMillis: ptr(5.0), FailoverUnfinished: true}, {cluster: "c3"},
+			{cluster: "c1", FailoverMillis: new(600.0)}, {cluster: "c1", FailoverMillis: new(20.0)},
+			{cluster: "c2", FailoverMillis: new(5.0), FailoverUnfinished: true}, {cluster: "c3"},
 		}
 		var e testset.Expectation
 		if err := e.ParseSpeed(text); err != nil {

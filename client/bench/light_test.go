@@ -83,7 +83,7 @@ func TestOnlyALoadThatPaxbankChoosesIsFollowedByALightOne(t *testing.T) {
 	if !new(Command).measuresLightLoad() {
 		t.Error("plain bench has no light load")
 	}
-	for _, c := range []Command{{Rate: 5}, {Clients: ptr(1)}, {Inflight: ptr(1)}, {Fail: []string{"n1@1s"}}, {Reshard: 1}, {Profile: "d"}} {
+	for _, c := range []Command{{Rate: 5}, {Clients: new(1)}, {Inflight: new(1)}, {Fail: []string{"n1@1s"}}, {Reshard: 1}, {Profile: "d"}} {
 		if c.measuresLightLoad() {
 			t.Errorf("%+v has a light load", c)
 		}
@@ -128,7 +128,7 @@ func TestAJudgedPercentileIsShown(t *testing.T) {
 }
 
 func TestNoNextCommitIsClaimedAfterALostLeader(t *testing.T) {
-	r := resultOf(&Run{Verdict: Void, LostLeaders: []FaultResult{{What: "leader lost", FailoverMillis: ptr(1.0)}}})
+	r := resultOf(&Run{Verdict: Void, LostLeaders: []FaultResult{{What: "leader lost", FailoverMillis: new(1.0)}}})
 	if table := fmt.Sprint(r.faultsSection()); strings.Contains(table, "commit") {
 		t.Error(table)
 	}

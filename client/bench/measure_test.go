@@ -68,7 +68,7 @@ func TestFloor(t *testing.T) {
 	if f.StreamTransfersPerS < f.StreamMessagesPerS || f.FsyncMicros == nil || f.Files != 3 || len(parts) != 3 {
 		t.Errorf("%+v after %v", f, parts)
 	}
-	r := &Run{CommittedPerS: ptr(f.StreamTransfersPerS / 4), FsyncsPerS: ptr(f.FilesFsyncsPerS / 2)}
+	r := &Run{CommittedPerS: new(f.StreamTransfersPerS / 4), FsyncsPerS: new(f.FilesFsyncsPerS / 2)}
 	f.compare(r, &load{})
 	if *f.Share != 0.25 || *f.FsyncShare != 0.5 {
 		t.Errorf("shares %g and %g, want 0.25 and 0.5", *f.Share, *f.FsyncShare)

@@ -18,8 +18,8 @@ func drawn(runs int, speed float64) *Result {
 	for n := range runs {
 		run := *r.Run
 		run.record, run.series, run.Baseline = newRecorder(2), nil, nil
-		run.CommittedPerS = ptr(speed * float64(10_000+100*n))
-		run.Faults = []FaultResult{{What: "fail", Node: "n1", AtSeconds: 4, FirstCommitMillis: ptr(500.0)}, {What: "recover", Node: "n1", AtSeconds: 7, FirstCommitMillis: ptr(2.0)}}
+		run.CommittedPerS = new(speed * float64(10_000+100*n))
+		run.Faults = []FaultResult{{What: "fail", Node: "n1", AtSeconds: 4, FirstCommitMillis: new(500.0)}, {What: "recover", Node: "n1", AtSeconds: 7, FirstCommitMillis: new(2.0)}}
 		for i := range 120 {
 			at := float64(i-20) / 10
 			s := Sample{From: at, To: at + 0.1, Leaders: words{"n1", "n4"}}
@@ -30,7 +30,7 @@ func drawn(runs int, speed float64) *Result {
 				s.Leaders[0] = nobody
 			} else {
 				s.Committed = int64(speed * (1000 + 100*math.Sin(float64(i+n))))
-				s.P50, s.P99, s.Max = ptr(4000/speed), ptr(20_000+1000*math.Cos(float64(i))), ptr(50_000.0)
+				s.P50, s.P99, s.Max = new(4000/speed), new(20_000+1000*math.Cos(float64(i))), new(50_000.0)
 			}
 			run.series = append(run.series, s)
 		}
@@ -69,14 +69,14 @@ func TestPage(t *testing.T) {
 	}
 	write("hostile.html", hostile, nil)
 	short := drawn(1, 1) // of fewer operations than a percentile needs, in one sample
-	short.Runs[0].series = []Sample{{To: 0.02, Committed: 5, Max: ptr(300.0), Leaders: words{"n1", nobody}}}
+	short.Runs[0].series = []Sample{{To: 0.02, Committed: 5, Max: new(300.0), Leaders: words{"n1", nobody}}}
 	short.Runs[0].record, short.Runs[0].Faults = newRecorder(2), nil
 	write("short.html", short, nil)
 	long := drawn(1, 1)
 	long.Runs[0].series = nil
 	for i := range maxSamples {
-		long.Runs[0].series = append(long.Runs[0].series, Sample{From: float64(i), To: float64(i + 1), Committed: int64(5000 + i%100), P50: ptr(4000.0), P99: ptr(9000.0),
-			Max: ptr(20_000.0), Leaders: words{fmt.Sprintf("n%d", i/1000%3+1), "n4"}})
+		long.Runs[0].series = append(long.Runs[0].series, Sample{From: float64(i), To: float64(i + 1), Committed: int64(5000 + i%100), P50: new(4000.0), P99: new(9000.0),
+			Max: new(20_000.0), Leaders: words{fmt.Sprintf("n%d", i/1000%3+1), "n4"}})
 	}
 	long.Runs[0].Seconds = maxSamples
 	write("long.html", long, nil)

@@ -51,27 +51,27 @@ func sample() *Result {
 	}
 	latency := percentiles(record.latency[workload.Intra])
 	good := &Run{
-		Verdict: Pass, Seconds: 10, CommittedPerS: ptr(123456.7), GoodputPerS: ptr(123456.7), ThroughputPerS: ptr(123460.0), AbortedPerS: ptr(3.3),
-		OfferedPerS: ptr(123461.0), Counts: Counts{Committed: 1_234_567, Aborted: 33, InsufficientFunds: 2, Unavailable: 1, Unknown: 4}, Unknown: 4,
+		Verdict: Pass, Seconds: 10, CommittedPerS: new(123456.7), GoodputPerS: new(123456.7), ThroughputPerS: new(123460.0), AbortedPerS: new(3.3),
+		OfferedPerS: new(123461.0), Counts: Counts{Committed: 1_234_567, Aborted: 33, InsufficientFunds: 2, Unavailable: 1, Unknown: 4}, Unknown: 4,
 		CountsByKind: map[string]Counts{"intra": {Committed: 1_234_567, Aborted: 33, InsufficientFunds: 2, Unavailable: 1, Unknown: 4}},
 		Due:          1_234_619, NotStarted: 12, SettledCommitted: 3, SettledAborted: 1, LatencyMicros: latency, LatencyMicrosByKind: map[string]*Percentiles{"intra": latency},
-		LockHoldMicros:     &Percentiles{Count: 30, P50: ptr(2500.0), Max: 1_500_000},
-		CPUMicrosPerCommit: ptr(9.87), DriverCPUMicrosPerCommit: ptr(0.61), FsyncsPerS: ptr(1200.0), Elections: ptr(uint64(1)),
-		MoneyOK: ptr(true), ReplicasEqual: ptr(true), BalancesOK: ptr(true), CommitsOK: ptr(true),
-		OverTime: []Period{{0, 1234.5, &Percentiles{Count: 74070, P50: ptr(812.0), P99: ptr(2345.0), Max: 9876}}, {60, 0, nil}},
-		Faults:   []FaultResult{{What: "fail", Node: "n1", AtSeconds: 5.001, FirstCommitMillis: ptr(612.5)}, {What: "recover", Node: "n1", AtSeconds: 8, FirstCommitMillis: nil}},
-		Baseline: &Baseline{FsyncMicros: &Percentiles{Count: 4000, P50: ptr(210.0), Max: 900}, FsyncsPerS: 4000, Files: 9, FilesFsyncsPerS: 6000,
-			UnaryPerS: 15_000, StreamMessagesPerS: 900, StreamTransfersPerS: 450_000, Share: ptr(0.274), FsyncShare: ptr(0.2)},
+		LockHoldMicros:     &Percentiles{Count: 30, P50: new(2500.0), Max: 1_500_000},
+		CPUMicrosPerCommit: new(9.87), DriverCPUMicrosPerCommit: new(0.61), FsyncsPerS: new(1200.0), Elections: new(uint64(1)),
+		MoneyOK: new(true), ReplicasEqual: new(true), BalancesOK: new(true), CommitsOK: new(true),
+		OverTime: []Period{{0, 1234.5, &Percentiles{Count: 74070, P50: new(812.0), P99: new(2345.0), Max: 9876}}, {60, 0, nil}},
+		Faults:   []FaultResult{{What: "fail", Node: "n1", AtSeconds: 5.001, FirstCommitMillis: new(612.5)}, {What: "recover", Node: "n1", AtSeconds: 8, FirstCommitMillis: nil}},
+		Baseline: &Baseline{FsyncMicros: &Percentiles{Count: 4000, P50: new(210.0), Max: 900}, FsyncsPerS: 4000, Files: 9, FilesFsyncsPerS: 6000,
+			UnaryPerS: 15_000, StreamMessagesPerS: 900, StreamTransfersPerS: 450_000, Share: new(0.274), FsyncShare: new(0.2)},
 		record: record, begun: time.Unix(1_800_000_000, 0),
 	}
 	bad := &Run{Verdict: Fail, Seconds: 10, Problems: []string{"item 7 on node n1 has the balance 12, expected 11 after the committed transfers"},
-		Due: 10, Counts: Counts{Committed: 10}, CountsByKind: map[string]Counts{"intra": {Committed: 10}}, MoneyOK: ptr(true), ReplicasEqual: ptr(true), BalancesOK: ptr(false), record: newRecorder(3)}
+		Due: 10, Counts: Counts{Committed: 10}, CountsByKind: map[string]Counts{"intra": {Committed: 10}}, MoneyOK: new(true), ReplicasEqual: new(true), BalancesOK: new(false), record: newRecorder(3)}
 	return &Result{
 		Schema: Schema, Started: time.Unix(1_800_000_000, 0).UTC(), Run: good, Runs: []*Run{good, bad},
 		Settings: Settings{Preset: "ycsb-b", Mix: "95 % reads, 5 % transfers", Mapping: ycsbMapping, ReadPercent: 95, CrossPercent: 0, Skew: 0.99, Seed: 1, Clients: 16, Inflight: 256,
 			Loop: "open (poisson)", TargetPerS: 125_000, Submission: "stream", Reads: "stream", DurationSeconds: 10, WarmupSeconds: 2, DeadlineSeconds: 5,
 			Clusters: 3, Nodes: 9, Items: 9000, InitialBalance: 1_000_000, Repeat: 2, FaultsBy: "pause", Commit: "c0ffee", Host: "linux/amd64, 2 CPUs", Fsync: "synced writes, as the nodes count them"},
-		Repeated: map[string]Repetition{"committed_per_s": {2, 123456.7, nil, nil}, "latency_p50_us": {6, 999.5, ptr(990.0), ptr(1010.0)}},
+		Repeated: map[string]Repetition{"committed_per_s": {2, 123456.7, nil, nil}, "latency_p50_us": {6, 999.5, new(990.0), new(1010.0)}},
 	}
 }
 
@@ -134,7 +134,7 @@ func TestHistogramLogIsReadable(t *testing.T) {
 func TestConcludeChoosesTheMedian(t *testing.T) {
 	r := &Result{}
 	for _, rate := range []float64{50, 10, 40, 20, 30} {
-		r.Runs = append(r.Runs, &Run{Verdict: Pass, CommittedPerS: ptr(rate)})
+		r.Runs = append(r.Runs, &Run{Verdict: Pass, CommittedPerS: new(rate)})
 	}
 	r.summarise()
 	if *r.CommittedPerS != 30 || r.Repeated["committed_per_s"].Median != 30 || r.exitCode() != exitPass {

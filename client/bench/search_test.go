@@ -24,13 +24,13 @@ func TestLoadIsLowered(t *testing.T) {
 		"drowned":              {Command{}, Unknown, drowned, 256},
 		"a little too much":    {Command{}, Void, Counts{Committed: 95, Unavailable: 5}, 1024},
 		"conflicts":            {Command{}, Void, Counts{Committed: 50, Aborted: 50}, 256},
-		"conflicts on purpose": {Command{Skew: ptr(1.0)}, Pass, Counts{Committed: 50, Aborted: 50}, 0},
+		"conflicts on purpose": {Command{Skew: new(1.0)}, Pass, Counts{Committed: 50, Aborted: 50}, 0},
 		"no money":             {Command{}, Void, Counts{InsufficientFunds: 100}, 0},
 		"few transactions":     {Command{Preset: "course-200"}, Void, drowned, 12},
-		"no lower load":        {Command{Transactions: ptr(int64(1))}, Void, drowned, 0},
+		"no lower load":        {Command{Transactions: new(int64(1))}, Void, drowned, 0},
 		"a wrong bank":         {Command{}, Fail, drowned, 0},
-		"named clients":        {Command{Clients: ptr(16)}, Void, drowned, 0},
-		"named in flight":      {Command{Inflight: ptr(256)}, Void, drowned, 0},
+		"named clients":        {Command{Clients: new(16)}, Void, drowned, 0},
+		"named in flight":      {Command{Inflight: new(256)}, Void, drowned, 0},
 		"named rate":           {Command{Rate: 100}, Void, drowned, 0},
 		"an outage":            {Command{Fail: []string{"n1@1s"}}, Void, drowned, 0},
 	} {
@@ -59,7 +59,7 @@ func TestLoadIsLowered(t *testing.T) {
 func plain() *Command {
 	c := small()
 	c.Clients, c.Inflight, c.Transactions = nil, nil, nil
-	c.Duration, c.Warmup = ptr(100*time.Millisecond), ptr(time.Duration(0))
+	c.Duration, c.Warmup = new(100*time.Millisecond), new(time.Duration(0))
 	return c
 }
 

@@ -25,7 +25,7 @@ type section struct {
 
 // withoutEmptyColumns leaves out the columns that have no figure in any row.
 func (s section) withoutEmptyColumns() section {
-	for column := len(s.Header) - 1; column >= 0; column-- {
+	for column := range slices.Backward(s.Header) {
 		if slices.ContainsFunc(s.Rows, func(row []string) bool { return row[column] != noValue }) {
 			continue
 		}

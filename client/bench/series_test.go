@@ -100,7 +100,7 @@ func TestSeriesIsComplete(t *testing.T) {
 	testenv.Long(t)
 	for name, change := range map[string]func(*Command){
 		"streams": func(*Command) {},
-		"reads":   func(c *Command) { c.Read = ptr(50.0) },
+		"reads":   func(c *Command) { c.Read = new(50.0) },
 		"unary":   func(c *Command) { c.Unary = true },
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -34,13 +34,13 @@ func TestPresetsAndFlags(t *testing.T) {
 		{func(c *Command) { c.Preset = "course-5x5" }, func(p *plan) bool {
 			return len(p.topology.Clusters) == 5 && len(p.topology.Nodes()) == 25
 		}, "5 clusters of 5"},
-		{func(c *Command) { c.Preset, c.Cross, c.Duration = "course-200", ptr(50.0), ptr(3*time.Second) }, func(p *plan) bool {
+		{func(c *Command) { c.Preset, c.Cross, c.Duration = "course-200", new(50.0), new(3*time.Second) }, func(p *plan) bool {
 			return p.load.mix.Cross == 0.5 && p.load.mix.Reads == 0.2 && p.load.duration == 3*time.Second && p.load.transactions == 0
 		}, "flags override the preset"},
 		{func(c *Command) { c.Preset, c.Hot = "ycsb-a", "80:20" }, func(p *plan) bool {
 			return p.load.mix == workload.Mix{Reads: 0.5, HotAccess: 0.8, HotItems: 0.2} && len(p.settings.Mapping) > 0
 		}, "--hot takes the place of a preset's skew"},
-		{func(c *Command) { c.Rate, c.Clients = 100, ptr(4) }, func(p *plan) bool {
+		{func(c *Command) { c.Rate, c.Clients = 100, new(4) }, func(p *plan) bool {
 			return p.load.slots() == defaultOpen && p.settings.Loop == "open (poisson)"
 		}, "an open loop has many slots"},
 		{func(c *Command) { c.Reshard = 10 * time.Second }, func(p *plan) bool {
@@ -65,31 +65,31 @@ func TestWrongUsage(t *testing.T) {
 	}{
 		{func(c *Command) { c.Preset = "50" }, "write --sweep"},
 		{func(c *Command) { c.Preset = "course" }, "there are course-200, course-2000"},
-		{func(c *Command) { c.Transactions, c.Duration = ptr(int64(1)), ptr(time.Second) }, "exclude each other"},
-		{func(c *Command) { c.Transactions = ptr(int64(-1)) }, "--transactions"},
-		{func(c *Command) { c.Duration = ptr(time.Millisecond) }, "--duration"},
-		{func(c *Command) { c.Clients = ptr(0) }, "--clients"},
-		{func(c *Command) { c.Clients, c.Inflight = ptr(1<<40), ptr(1<<40) }, "at once"},
+		{func(c *Command) { c.Transactions, c.Duration = new(int64(1)), new(time.Second) }, "exclude each other"},
+		{func(c *Command) { c.Transactions = new(int64(-1)) }, "--transactions"},
+		{func(c *Command) { c.Duration = new(time.Millisecond) }, "--duration"},
+		{func(c *Command) { c.Clients = new(0) }, "--clients"},
+		{func(c *Command) { c.Clients, c.Inflight = new(1<<40), new(1<<40) }, "at once"},
 		{func(c *Command) { c.Rate = -1 }, "--rate"},
 		{func(c *Command) { c.Hot = "80" }, "as in 80:20"},
 		{func(c *Command) { c.Hot = "120:20" }, "--hot"},
-		{func(c *Command) { c.Skew = ptr(2.0) }, "--skew 2"},
-		{func(c *Command) { c.Warmup = ptr(-time.Second) }, "--warmup"},
+		{func(c *Command) { c.Skew = new(2.0) }, "--skew 2"},
+		{func(c *Command) { c.Warmup = new(-time.Second) }, "--warmup"},
 		{func(c *Command) { c.Deadline = time.Microsecond }, "--deadline"},
-		{func(c *Command) { c.Preset, c.Read = "smallbank", ptr(5.0) }, "smallbank"},
+		{func(c *Command) { c.Preset, c.Read = "smallbank", new(5.0) }, "smallbank"},
 		{func(c *Command) { c.Fail = []string{"n1"} }, "NODE@TIME"},
 		{func(c *Command) { c.Fail = []string{"n99@1s"} }, "unknown node or cluster n99"},
 		{func(c *Command) { c.Recover = []string{"n1@1s"} }, "has not failed before"},
 		{func(c *Command) { c.Fail = []string{"n1@1s", "n1@2s"} }, "has failed already"},
 		{func(c *Command) { c.Fail = []string{"n1@10s"} }, "after the end of the run"},
 		{func(c *Command) { c.Repeat = 0 }, "--repeat"},
-		{func(c *Command) { c.Groups = ptr(1 << 30) }, "make up to"},
-		{func(c *Command) { c.Groups, c.Cross = ptr(9), ptr(5.0) }, "--groups says which items"},
-		{func(c *Command) { c.Reshard, c.Duration = 5*time.Second, ptr(5*time.Second) }, "not within the run"},
+		{func(c *Command) { c.Groups = new(1 << 30) }, "make up to"},
+		{func(c *Command) { c.Groups, c.Cross = new(9), new(5.0) }, "--groups says which items"},
+		{func(c *Command) { c.Reshard, c.Duration = 5*time.Second, new(5*time.Second) }, "not within the run"},
 		{func(c *Command) { c.Reshard, c.Unary = time.Second, true }, "leave --unary"},
 		{func(c *Command) { c.Profile, c.CPUProfile = "d", "f" }, "--cpuprofile exclude each other"},
 		{func(c *Command) { c.Profile, c.Repeat = "d", 2 }, "leave --repeat out"},
-		{func(c *Command) { c.Profile, c.Transactions = "d", ptr(int64(9)) }, "--duration of 1s or more"},
+		{func(c *Command) { c.Profile, c.Transactions = "d", new(int64(9)) }, "--duration of 1s or more"},
 		{func(c *Command) { c.Profile, c.Fault, c.Fail = "d", faultKill, []string{"n1@1s"} }, "use --fault pause"},
 	} {
 		command := &Command{Arrivals: "poisson", Fault: faultPause, Deadline: time.Second, Repeat: 1}

@@ -72,7 +72,7 @@ func TestSweepFiles(t *testing.T) {
 
 func TestInterruptKeepsFinishedRuns(t *testing.T) {
 	b, c := fake(t), small()
-	c.Sweep, c.Repeat, c.JSON, c.Transactions = []string{"clients=1,2,4"}, 2, false, ptr(int64(30))
+	c.Sweep, c.Repeat, c.JSON, c.Transactions = []string{"clients=1,2,4"}, 2, false, new(int64(30))
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	resets := 0
@@ -226,7 +226,7 @@ func TestAdviceTellsTheTimeOfAllRuns(t *testing.T) {
 func TestSweepNamesAMissedThresholdInNarrowTables(t *testing.T) {
 	s := sweepOf(t, func(*Settings) *Result {
 		r := resultOf(answered(workload.Intra, 2000, 50*time.Millisecond))
-		r.Busy, r.OtherCPUPercent, r.Thresholds = true, ptr(80.0), []threshold{{Verdict: Fail}}
+		r.Busy, r.OtherCPUPercent, r.Thresholds = true, new(80.0), []threshold{{Verdict: Fail}}
 		return r
 	}, "inflight=1,1024", "clusters=1,2")
 

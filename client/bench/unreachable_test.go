@@ -14,7 +14,7 @@ func TestBankIsNotBlamedForTheNetwork(t *testing.T) {
 	b := &bank{clusters: [][]*peer{peers}}
 	judge := func(money bool) *Run {
 		run := &Run{Counts: Counts{Committed: 60, Unknown: 40}}
-		run.setVerdict(&audit{money: &money, replicas: ptr(true), balances: ptr(true), commits: ptr(true), cutOff: b.cutOff()}, true)
+		run.setVerdict(&audit{money: &money, replicas: new(true), balances: new(true), commits: new(true), cutOff: b.cutOff()}, true)
 		return run
 	}
 	expired, cancel := context.WithDeadline(t.Context(), time.Unix(0, 0))

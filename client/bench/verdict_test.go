@@ -10,7 +10,7 @@ import (
 
 // answered returns a passed run of one second, with n transfers of a kind that each took latency.
 func answered(k workload.Kind, n int64, latency time.Duration) *Run {
-	r := &Run{Verdict: Pass, Seconds: 1, CommittedPerS: ptr(float64(n)), record: newRecorder(1),
+	r := &Run{Verdict: Pass, Seconds: 1, CommittedPerS: new(float64(n)), record: newRecorder(1),
 		Counts: Counts{Committed: n}, CountsByKind: map[string]Counts{workload.KindNames[k]: {Committed: n}}}
 	for range n {
 		r.record.end(&workload.Op{Kind: k, Measured: true}, committed, int64(latency), true)
@@ -81,7 +81,7 @@ func TestCautionsStandBesideTheFigures(t *testing.T) {
 	if got := resultOf(run).closing(); got != "pass: throughput 42 committed/s,\n  mean latency 1.00 ms (p50 1.00 ms)" {
 		t.Errorf("an ordinary run ends with %q", got)
 	}
-	run.Behind, run.LatencyGrows, run.Busy, run.OtherCPUPercent = true, true, true, ptr(80.0)
+	run.Behind, run.LatencyGrows, run.Busy, run.OtherCPUPercent = true, true, true, new(80.0)
 	r := resultOf(run)
 	r.Settings.TargetPerS = 0.5
 	text := strings.Join(append(r.remarks(), r.closing()), "\n")
@@ -93,7 +93,7 @@ func TestCautionsStandBesideTheFigures(t *testing.T) {
 }
 
 func TestVoidRunSaysWhatToDo(t *testing.T) {
-	ok := &audit{money: ptr(true), replicas: ptr(true), balances: ptr(true), commits: ptr(true)}
+	ok := &audit{money: new(true), replicas: new(true), balances: new(true), commits: new(true)}
 	for counts, want := range map[Counts]string{
 		{Committed: 60, InsufficientFunds: 38, Aborted: 2}: "38.0 % of the operations lacked funds. Raise --initial-balance",
 		{Committed: 60, Aborted: 40}:                       "whether the load is the cause",
@@ -110,13 +110,13 @@ func TestVoidRunSaysWhatToDo(t *testing.T) {
 
 func TestRareOperationsEndWithTheWindow(t *testing.T) {
 	c := small()
-	c.Transactions, c.Duration, c.Warmup, c.Rate = nil, ptr(100*time.Millisecond), ptr(time.Duration(0)), 1e-12
+	c.Transactions, c.Duration, c.Warmup, c.Rate = nil, new(100*time.Millisecond), new(time.Duration(0)), 1e-12
 	_, result := benchmark(t, c, fake(t))
 	expect(t, result, map[string]any{"verdict": Void, "money_ok": true})
 }
 
 func TestRunWithoutACommitIsVoid(t *testing.T) {
-	ok := &audit{money: ptr(true), replicas: ptr(true), balances: ptr(true), commits: ptr(true)}
+	ok := &audit{money: new(true), replicas: new(true), balances: new(true), commits: new(true)}
 	late := answered(workload.Intra, 5, time.Minute)
 	late.record.committedInWindow = 0
 	for name, c := range map[string]struct {

@@ -22,8 +22,8 @@ func TestANodeThatEndsFailsTheBenchmarkAtOnce(t *testing.T) {
 	}
 
 	for during, change := range map[string]func(*Command){
-		"run 1 of 1":  func(c *Command) { c.Rate, c.Transactions, c.Duration = 50, nil, ptr(time.Hour) },
-		"the peak":    func(c *Command) { c.Clients, c.Inflight, c.Transactions, c.Duration = nil, nil, nil, ptr(time.Hour) },
+		"run 1 of 1":  func(c *Command) { c.Rate, c.Transactions, c.Duration = 50, nil, new(time.Hour) },
+		"the peak":    func(c *Command) { c.Clients, c.Inflight, c.Transactions, c.Duration = nil, nil, nil, new(time.Hour) },
 		"resetting":   func(c *Command) { c.Sweep = []string{"read=0,50"} },
 		"checking ba": func(*Command) {},
 	} {

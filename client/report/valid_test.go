@@ -92,7 +92,7 @@ func validAnnotations(t tester, _ *Grade, text string) {
 	if text == "" {
 		return
 	}
-	for _, line := range strings.Split(strings.TrimSuffix(text, "\n"), "\n") {
+	for line := range strings.SplitSeq(strings.TrimSuffix(text, "\n"), "\n") {
 		m := annotation.FindStringSubmatch(line)
 		if m == nil {
 			t.Errorf("no workflow command: %q", line)

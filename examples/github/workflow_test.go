@@ -102,7 +102,7 @@ func TestWorkflow(t *testing.T) {
 				t.Errorf("the workflow does not give the input %s", name)
 			}
 		}
-		for _, testset := range strings.Fields(s.With["testsets"]) {
+		for testset := range strings.FieldsSeq(s.With["testsets"]) {
 			if _, err := os.Stat(filepath.Join("../..", testset)); err != nil {
 				t.Error(err)
 			}

@@ -69,7 +69,7 @@ func read(t *testing.T, file, kind string) *manifest {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, document := range bytes.Split(data, []byte("\n---\n")) {
+	for document := range bytes.SplitSeq(data, []byte("\n---\n")) {
 		var m manifest
 		if err := yaml.Unmarshal(document, &m); err != nil {
 			t.Fatal(err)

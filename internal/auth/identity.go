@@ -61,8 +61,7 @@ func read(dir string) (*Identity, error) {
 	for n, name := range []string{certFile, keyFile, caFile} {
 		var err error
 		if content[n], err = os.ReadFile(filepath.Join(dir, name)); err != nil {
-			var path *fs.PathError
-			if errors.As(err, &path) {
+			if path, ok := errors.AsType[*fs.PathError](err); ok {
 				err = path.Err
 			}
 			return nil, fmt.Errorf("%s: %w; the directory needs cert.pem, key.pem and ca.pem", filepath.Join(dir, name), err)
@@ -314,8 +313,7 @@ func (i *Identity) Check(ctx context.Context, node, address string) error {
 		// An HTTP/2 server sends first, unless it refuses the connection.
 		_, err = conn.Read(make([]byte, 1))
 	}
-	var refused *RefusedError
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*RefusedError](err); ok {
 		return refused
 	}
 	return nil

@@ -246,7 +246,7 @@ func (o *observer) phaseOf(s *Sent, said *content, command int) string {
 	}
 	name := strings.ToLower(string(nameOf(s.Method, said.kind)))
 	for _, p := range []struct{ words, phase string }{{"abort rollback cancel", "A"}, {"prepare vote", "P"}, {"commit", "C"}} {
-		for _, word := range strings.Fields(p.words) {
+		for word := range strings.FieldsSeq(p.words) {
 			if strings.Contains(name, word) {
 				return p.phase
 			}

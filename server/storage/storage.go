@@ -586,8 +586,7 @@ func (s *Store) Close() error {
 
 // rootCause removes the additional information that Pebble adds to errors.
 func rootCause(err error) error {
-	var path *fs.PathError
-	if errors.As(err, &path) {
+	if path, ok := errors.AsType[*fs.PathError](err); ok {
 		return fmt.Errorf("%s %s: %w", path.Op, filepath.Base(path.Path), path.Err)
 	}
 	return err

@@ -99,8 +99,8 @@ func (p *player) start() {
 	p.client = &client{w: p.world, heard: make([]heard, len(p.clusters)), places: map[int64]place{}, asked: map[uint64]place{}}
 	for _, members := range p.clusters {
 		first := members[0]
-		for i := len(members) - 1; i >= 0; i-- {
-			if n := members[i]; p.res.Set.Live == nil || slices.Contains(p.res.Set.Live, n.name) {
+		for _, n := range slices.Backward(members) {
+			if p.res.Set.Live == nil || slices.Contains(p.res.Set.Live, n.name) {
 				n.setLive(true)
 				first = n
 			}

@@ -156,7 +156,7 @@ func graders(pid int) int64 {
 		if err != nil {
 			continue // that thread is gone
 		}
-		for _, child := range strings.Fields(string(children)) {
+		for child := range strings.FieldsSeq(string(children)) {
 			command, err := os.ReadFile("/proc/" + child + "/cmdline")
 			if id, bad := strconv.Atoi(child); err == nil && bad == nil && strings.Contains(string(command), "__grade") {
 				total += statusBytes(id, "VmRSS:")

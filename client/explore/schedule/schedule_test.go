@@ -13,7 +13,7 @@ import (
 // pointsOf returns the points of the cross-shard transfer, for passes such as "14": n1 to n4.
 func pointsOf(passes string) []Point {
 	var list []trace.Pass
-	for _, p := range strings.Fields(passes) {
+	for p := range strings.FieldsSeq(passes) {
 		list = append(list, trace.Pass{From: "n" + p[:1], To: "n" + p[1:]})
 	}
 	top := topology.Default()

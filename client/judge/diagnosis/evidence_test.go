@@ -95,7 +95,7 @@ func disproved(set *record.Set, v *result.SetVerdict, c *result.Cause) (compared
 			off /= 2
 		}
 		is(call == nil || max(off, -off) == call.Command.Amount || strings.Contains(text, "several transfers"), "the amount is not the difference")
-		for _, id := range strings.Fields(m[3]) {
+		for id := range strings.FieldsSeq(m[3]) {
 			is(balance(id, number(m[1])) == number(m[2]), "%s has %d", id, balance(id, number(m[1])))
 			for k := range v.Checks {
 				if o := &v.Checks[k]; o.Source == result.SourceOracle && strings.HasPrefix(o.Target, m[1]+"@") && slices.Contains(o.Nodes, id) {
@@ -124,7 +124,7 @@ func disproved(set *record.Set, v *result.SetVerdict, c *result.Cause) (compared
 	}
 	if m := lockedOn.FindStringSubmatch(text); m != nil {
 		unreadable := slices.ContainsFunc(set.Audit, func(a record.AuditRead) bool { return a.Item == number(m[1]) && a.Outcome != outcome.Value })
-		for _, id := range strings.Fields(m[2]) {
+		for id := range strings.FieldsSeq(m[2]) {
 			listed := slices.ContainsFunc(judgetest.Node(set, id).LockTable, func(l record.Lock) bool { return l.Item == number(m[1]) })
 			is(listed || unreadable && judgetest.Node(set, id).Locks > 0, "%s has no such lock", id)
 		}

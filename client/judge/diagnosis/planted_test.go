@@ -81,7 +81,7 @@ func TestFirstCauseIsTrueOfPlantedBugs(t *testing.T) {
 			t.Fatalf("no bugs in %s: %v", list.file, err)
 		}
 		for _, m := range matches {
-			for _, name := range strings.Fields(m[1]) {
+			for name := range strings.FieldsSeq(m[1]) {
 				if !slices.Contains(bugs, prefix+name) {
 					t.Errorf("../testdata/planted lacks %s%s", prefix, name)
 				}

@@ -126,7 +126,7 @@ func cgroups(root fs.FS) (dirs []string) {
 		tops := []string{mounts, path.Join(mounts, "unified")}
 		if f[1] != "" {
 			tops = []string{path.Join(mounts, f[1])}
-			for _, controller := range strings.Split(f[1], ",") {
+			for controller := range strings.SplitSeq(f[1], ",") {
 				tops = append(tops, path.Join(mounts, controller))
 			}
 		}
