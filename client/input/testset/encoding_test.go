@@ -37,12 +37,12 @@ func TestCodePageIsNeverMisread(t *testing.T) {
 
 	for text, read := range map[string]func([]byte) (string, string){
 		"Set Number,Transactions,Failed Nodes,Title\n1,\"(1, 2, 3)\",[n1],A\n,(4) # b\n# c\n2,F(n2),,\n": readSets,
-		"1,(1, 2, 3),[n1, n2]\n,(4),\n":      readSets,
-		"(1, 2, 3)\n(4, 5, 6)\n":             readSets,
-		"F(n1)\n(4)\n":                       readSets,
-		"1,2,3\n4,5,6\n":                     readSets,
-		"Sender;Receiver;Amount\n1;2;3\n":    readSets,
-		"1,balance,1,7,2\n,balance,2,13,1\n": readRows,
+		"1,(1, 2, 3),[n1, n2]\n,(4),\n":                                readSets,
+		"(1, 2, 3)\n(4, 5, 6)\n":                                       readSets,
+		"F(n1)\n(4)\n":                                                 readSets,
+		"1,2,3\n4,5,6\n":                                               readSets,
+		"Sender;Receiver;Amount\n1;2;3\n":                              readSets,
+		"1,balance,1,7,2\n,balance,2,13,1\n":                           readRows,
 		"Set,Check,Target,Expected (ms),Points,Notes\n1,p99,,<7,2,a\n": readRows,
 	} {
 		for at := range len(text) {
