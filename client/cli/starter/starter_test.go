@@ -290,6 +290,12 @@ func TestProjects(t *testing.T) {
 			if code != 0 || !strings.Contains(out, "2-two-nodes.csv: pass, 1 of 1 points") {
 				t.Errorf("exit code %d\n%s", code, out)
 			}
+			if l.Name == "python" {
+				want, _ := command(t, dir, "python3", "--version")
+				if got, _ := command(t, dir, ".venv/bin/python", "--version"); got != want {
+					t.Errorf("the bank runs on %q, but python3 is %q", got, want)
+				}
+			}
 			if log := testenv.ReadFile(t, dir, "results/2-two-nodes/latest/nodes/n1.log"); strings.Contains(strings.ToLower(log), "implemented") {
 				t.Errorf("optional calls are logged:\n%s", log)
 			}
