@@ -130,7 +130,7 @@ func (s *shrinking) run(ctx context.Context) (exitCode int, err error) {
 	default:
 		searchErr = nil
 	}
-	tally, err := s.finish(ctx, fmt.Sprintf("%d candidate runs in %s, %s", s.runs, time.Since(s.started).Round(time.Second), why))
+	tally, err := s.finish(ctx, fmt.Sprintf("%s in %s, %s", textfmt.Count(s.runs, "candidate run"), time.Since(s.started).Round(time.Second), why))
 	if ctx.Err() != nil {
 		return result.ExitInterrupted, err
 	}

@@ -6,6 +6,7 @@ import (
 
 	"paxbank/client/input/testset"
 	"paxbank/client/nodes/session"
+	"paxbank/client/support/textfmt"
 )
 
 // ordinaryRunner runs the commands of a set that injects no faults while transfers are under way. Such a set alternates
@@ -75,7 +76,7 @@ func (r *ordinaryRunner) runFaultCommand(ctx context.Context, position int) {
 
 // runBatch runs a batch. It ends the batch early if it turns out that the nodes do not implement transfers.
 func (r *ordinaryRunner) runBatch(ctx context.Context, number int, commands []testset.Command) {
-	r.display.show("batch %d, %d commands", number, len(commands))
+	r.display.show("batch %d, %s", number, textfmt.Count(len(commands), "command"))
 
 	batchCtx, stopChecking := r.obstacles.cancelOnObstacle(ctx)
 	r.batches.run(batchCtx, number, commands)
