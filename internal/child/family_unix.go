@@ -38,20 +38,6 @@ type Family struct {
 	known map[identity]bool // members that were seen, and may have lost their parent since
 }
 
-// identity tells a process from a later one with the same ID.
-type identity struct {
-	pid   int
-	start uint64 // in a unit of the system
-}
-
-// listed is a process as the system lists it.
-type listed struct {
-	identity
-	parent, group, session int
-	ended                  bool // it only waits for its parent to notice
-	stopped                bool
-}
-
 // NewFamily gives a command, which has no ExtraFiles, its marks and a session of its own. Call Started once it runs.
 func NewFamily(cmd *exec.Cmd) *Family {
 	f := &Family{mark: "PAXBANK_FAMILY_" + rand.Text()}
@@ -194,7 +180,9 @@ func (f *Family) members() []listed {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
-	members := selectMembers(processes.current(), f.root, f.known, f.isMarked)
+	current := processes.current()
+	isMarked := func(pid int) bool { return f.hasMark(current.marks[pid]()) }
+	members := selectMembers(current.all, f.root, f.known, isMarked)
 
 	f.known = map[identity]bool{}
 	for _, member := range members {
@@ -203,30 +191,9 @@ func (f *Family) members() []listed {
 	return members
 }
 
-func (f *Family) isMarked(pid int) bool {
-	hasPipe := f.pipe != "" && fileOf(pid, pipeDescriptor) == f.pipe
-	return hasPipe || slices.Contains(environmentOf(pid), f.mark+"=1")
-}
-
-// processes is shared, since all nodes of a bank are stopped at once, and a listing takes milliseconds.
-var processes processTable
-
-type processTable struct {
-	mu    sync.Mutex
-	began time.Time // the last listing
-	all   []listed
-}
-
-// current returns a listing that has begun after this call.
-func (t *processTable) current() []listed {
-	asked := time.Now()
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if !t.began.After(asked) {
-		t.began = time.Now()
-		t.all = listProcesses()
-	}
-	return t.all
+func (f *Family) hasMark(m marks) bool {
+	hasPipe := f.pipe != "" && m.file == f.pipe
+	return hasPipe || slices.Contains(m.environment, f.mark+"=1")
 }
 
 // selectMembers returns the processes of a family that have not ended, in the order of their IDs.
