@@ -12,6 +12,9 @@ const (
 	// copiesShare is the share of the processors that the nodes of all copies may use. The rest is for paxbank's proxy,
 	// for nodes that start, and for peaks.
 	copiesShare = 0.6
+	// copiesWithoutBudget is how many copies need only idle processors to start. A set uses most at its beginning, and
+	// to wait until that has passed would cost a short run a tenth of its time.
+	copiesWithoutBudget = 3
 	// useWindow is the least time over which the use of a copy is measured. The kernel counts in steps of 10 ms.
 	useWindow = 500 * time.Millisecond
 	// calmAfterSlowAnswers is how long after a slow answer in a stall no nodes are started.
@@ -39,8 +42,12 @@ func (u *processorUse) add(used time.Duration, now time.Time) {
 }
 
 // fitsBudget reports whether one more copy fits on some processors. A copy whose use is not known yet is taken to use as
-// much as the average one. While none is known, only a second copy fits.
+// much as the average one.
 func fitsBudget(copies []processorUse, processors float64) bool {
+	if len(copies) < min(copiesWithoutBudget, int(processors)+1) {
+		return true
+	}
+
 	total, known := 0.0, 0
 	for _, use := range copies {
 		if use.isKnown {
@@ -49,7 +56,7 @@ func fitsBudget(copies []processorUse, processors float64) bool {
 		}
 	}
 	if known == 0 {
-		return len(copies) == 1
+		return false
 	}
 
 	average := total / float64(known)
