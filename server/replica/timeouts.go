@@ -17,7 +17,8 @@ type Timeouts struct {
 	HeartbeatEvery ids.Duration
 	// CommitNotifyDelay: followers learn the commit index from the next ACCEPT, or
 	// after this delay from a COMMIT. Only balances read from a follower show the
-	// difference.
+	// difference. It is longer than the usual pause between the transfers of a single
+	// caller, or a COMMIT would be in the way of most ACCEPTs.
 	CommitNotifyDelay ids.Duration
 	// ThriftyDelay: followers whose answers a quorum does not need are sent
 	// proposals this much later.
@@ -70,7 +71,7 @@ type Timeouts struct {
 func DefaultTimeouts() Timeouts {
 	return Timeouts{
 		HeartbeatEvery:    200 * Millisecond,
-		CommitNotifyDelay: 2 * Millisecond,
+		CommitNotifyDelay: 5 * Millisecond,
 		ThriftyDelay:      10 * Millisecond,
 		BatchDelay:        5 * Millisecond,
 		ElectionMin:       480 * Millisecond,
