@@ -21,7 +21,7 @@
 # make gradescope bin/gradescope.zip, an autograder; SUITE=suite.yaml and more in examples/gradescope/README.md
 # make proto      regenerate proto/ (needs npm, but no protoc)
 # make site       bin/site, the page that runs the bank in a browser (needs only Go)
-# make viewer     bundle the programs of report.html and of the site (needs only Go)
+# make viewer     bundle the programs of report.html and of the site (needs npm)
 # make clean      remove what make has built in bin/; results stay
 # make help       print this
 
@@ -211,12 +211,18 @@ BUNDLE = $(TOOL) esbuild --bundle --minify --charset=ascii --format=iife --targe
 	--legal-comments=inline --log-level=warning
 bundles = $(BUNDLE) --entry-names=viewer --outdir=$(1)internal/viewer/dist internal/viewer/src/main.ts internal/viewer/src/style.css && \
 	$(BUNDLE) --entry-names=charts --outdir=$(1)internal/viewer/dist internal/viewer/charts/main.ts internal/viewer/charts/style.css && \
-	$(BUNDLE) --outdir=$(1)site/dist site=site/src/main.ts site=site/src/site.css worker=site/src/worker.ts sw=site/src/sw.ts
+	$(BUNDLE) --outdir=$(1)site/dist site=site/src/main.ts site=site/src/site.css worker=site/src/worker.ts sw=site/src/sw.ts && \
+	cp $(UPLOT)/LICENSE $(1)internal/viewer/dist/uplot.LICENSE
 
-viewer:
+UPLOT = internal/viewer/node_modules/uplot
+$(UPLOT): internal/viewer/package-lock.json
+	npm ci --prefix internal/viewer --no-audit --no-fund
+	@touch $@
+
+viewer: $(UPLOT)
 	$(call bundles,)
 
-viewer-check:
+viewer-check: $(UPLOT)
 	@tmp=$$(mktemp -d) && trap 'rm -rf "$$tmp"' EXIT && $(call bundles,"$$tmp"/) && \
 		for f in internal/viewer/dist/* site/dist/*; do \
 			cmp -s "$$f" "$$tmp/$$f" || { echo "$$f is not what make viewer builds (run: make viewer)"; exit 1; }; \

@@ -135,6 +135,22 @@ func (m *module) find(dir string, all bool) error {
 	return err
 }
 
+// bundledCharts returns uPlot, whose licence make viewer puts beside the bundles.
+func bundledCharts(viewer string) (*module, error) {
+	data, err := os.ReadFile(filepath.Join(viewer, "package.json"))
+	if err != nil {
+		return nil, err
+	}
+	var manifest struct{ Dependencies map[string]string }
+	if err := json.Unmarshal(data, &manifest); err != nil {
+		return nil, err
+	}
+
+	bundles := filepath.Join(viewer, "dist")
+	files := map[string]bool{filepath.Join(bundles, "uplot.LICENSE"): true}
+	return &module{Path: "uPlot", Version: "v" + manifest.Dependencies["uplot"], Dir: bundles, files: files}, nil
+}
+
 // apacheEnd is the last line of the Apache licence's terms; instructions for its use
 // follow.
 const apacheEnd = "END OF TERMS AND CONDITIONS"
@@ -159,8 +175,9 @@ func write(w io.Writer, root string, of *programs) error {
 	}
 	standard := filepath.Join(strings.TrimSpace(string(goroot)), "LICENSE")
 	modules[""] = &module{Path: "the Go standard library and runtime", Dir: filepath.Dir(standard), files: map[string]bool{standard: true}}
-	charts := filepath.Join(root, "internal/viewer/charts/uplot")
-	modules["uPlot"] = &module{Path: "uPlot", Version: "v1.6.32", Dir: charts, files: map[string]bool{filepath.Join(charts, "LICENSE"): true}}
+	if modules["uPlot"], err = bundledCharts(filepath.Join(root, "internal", "viewer")); err != nil {
+		return err
+	}
 
 	texts := map[string][]string{} // text → modules with this text
 	for _, path := range slices.Sorted(maps.Keys(modules)) {

@@ -1,6 +1,6 @@
 // One chart: uPlot with the colours of the style sheet and a legend of our own, which also works
 // without a mouse.
-import uPlot from './uplot/uPlot.esm.js';
+import uPlot from 'uplot';
 
 /** One line of a chart. Between two points it is drawn through, unless one has no value. */
 export interface Line {

@@ -1,5 +1,5 @@
 /*!
- * The charts are drawn with uPlot 1.6.32, under the MIT License:
+ * The charts are drawn with uPlot, under the MIT License:
  *
  * Copyright (c) 2022 Leon Sorokin
  *
