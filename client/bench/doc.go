@@ -7,7 +7,7 @@
 // benchmark.go has the steps: start the nodes (setup.go), choose the load, measure it
 // (measurement.go), audit the bank (audit.go), judge the run (verdict.go) and write the result
 // (ending.go). A baseline is read in stored.go, gives its workload in inherit.go, and is judged against in change.go.
-// figures.go has a row for each figure. Below client/internal/measuring, package
+// figures.go has a row for each figure. Below this folder, package
 // workload draws the operations, wire encodes them, peak chooses loads, and chart draws the plots.
 // A node that ends by itself, or a full disk, ends a benchmark at once (watch.go).
 //

@@ -85,7 +85,5 @@
 //	witness          searches for an execution that explains what a console has printed
 //	oracle           the permitted results of a set, from its commands alone
 //
-// Package expectfile warns of rows that a right bank misses, and updates an expected file.
-//
-// Package expectfile builds on this package. It examines and updates an expected file before any bank has run.
+// Package expectfile builds on this package. It warns of rows that a right bank misses, and updates an expected file.
 package judge

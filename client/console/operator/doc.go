@@ -44,7 +44,7 @@
 //	setRunner   gives a set, and notes how it has ended
 //	asker       asks for balances, and knows when an answer is complete
 //
-// What is decided is in two pure packages: trust says whether a description may cost points, and rest says how long
+// What is decided is pure: package trust says whether a description may cost points, and package settle how long
 // to ask. All processes of a session run in one sandbox. Every wait has a deadline, and an error says what was waited
 // for and what the screen showed. A session reaches processes and terminals only through its Host, so its waits are
 // tested in virtual time, by the scenarios and transcripts in testdata.

@@ -1,4 +1,4 @@
-// Package gate is the one way out of a build's sandbox: an HTTP proxy that passes downloads from package
+// Package gate is the one way out of a build's sandbox: an HTTP proxy that passes downloads from the
 // registries and stores them. docs/reference/dependencies.md describes it for users.
 //
 // A build asks for the public URL of a registry, and trusts the gate's own certificate authority. The gate
