@@ -85,7 +85,7 @@ func (m method) load() string {
 	mix := cmp.Or(when(m.varies("read"), "reads and transfers"), s.Mix)
 	skew := when(!m.varies("skew"), strings.TrimPrefix(setting.Skew(s.Skew, s.Hot), ", "))
 	details := strings.Join(nonEmpty([]string{enclosed("the preset ", s.Preset, ""), skew}), ", ")
-	sent := m.sent + when(strings.HasPrefix(s.Submission, unarySubmission), ", each in a gRPC call of its own") + when(s.FaultsBy != "", ", while nodes failed")
+	sent := m.sent + when(s.Submission != streamSubmission, ", each in a gRPC call of its own") + when(s.FaultsBy != "", ", while nodes failed")
 
 	hasTransfers := s.ReadPercent < 100 || m.varies("read")
 	hasOneShare := hasTransfers && s.Groups == 0 && !m.varies("cross")

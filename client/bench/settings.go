@@ -36,8 +36,9 @@ const (
 
 // Values of Settings that stand for a flag.
 const (
-	unarySubmission = "unary"
-	constantLoop    = "open (constant)"
+	streamSubmission = "stream"
+	unarySubmission  = "unary"
+	constantLoop     = "open (constant)"
 )
 
 // plan contains the checked settings of a benchmark.
@@ -129,7 +130,7 @@ func (c *Command) settings(env *Env, p *plan, chosen *preset, items *workload.La
 	s := Settings{
 		Preset: c.Preset, Mix: l.mix.Describe(), Mapping: chosen.mapping,
 		ReadPercent: round(100 * l.mix.Reads), CrossPercent: round(100 * l.mix.Cross), Skew: l.mix.Theta, Hot: c.Hot, Seed: l.seed,
-		Clients: l.clients, Inflight: l.inflight, Loop: "closed", TargetPerS: l.rate, Submission: "stream",
+		Clients: l.clients, Inflight: l.inflight, Loop: "closed", TargetPerS: l.rate, Submission: streamSubmission,
 		Transactions: l.transactions, DurationSeconds: l.duration.Seconds(), WarmupSeconds: l.warmup.Seconds(), DeadlineSeconds: l.deadline.Seconds(),
 		Clusters: len(p.topology.Clusters), Nodes: len(p.topology.Nodes()), Items: items.Total, InitialBalance: p.topology.InitialBalance,
 		Version: version.Number,

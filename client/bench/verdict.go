@@ -163,7 +163,7 @@ func (r *Run) refused() bool {
 }
 
 // voidPrefix begins the problem that makes a run void.
-const voidPrefix = "void: "
+const voidPrefix = Void + ": "
 
 func (r *Run) setRates(e *engine) {
 	rate := func(n int64) *float64 { return new(float64(n) / r.Seconds) }

@@ -88,7 +88,7 @@ func (c *benchCommand) measureConsole(ctx context.Context, d *cli, machine strin
 	if err != nil {
 		return result.ExitNodes, &exitError{result.ExitNodes, err}
 	}
-	code := measured.ExitCode()
+	code := stopwatch.ExitCode(measured)
 	if ctx.Err() != nil {
 		code = result.ExitInterrupted
 	}
@@ -98,16 +98,16 @@ func (c *benchCommand) measureConsole(ctx context.Context, d *cli, machine strin
 // consoleResult is the content of consoleResultFile.
 type consoleResult struct {
 	Verdict string `json:"verdict"`
-	*stopwatch.Result
+	*pace.Result
 }
 
 // concludeConsole stores and shows a measurement. If that fails, its verdict is taken back.
-func (c *benchCommand) concludeConsole(out io.Writer, measured *stopwatch.Result, code int, machine string) (int, error) {
+func (c *benchCommand) concludeConsole(out io.Writer, measured *pace.Result, code int, machine string) (int, error) {
 	store := func() error {
 		if err := report.WriteJSON(filepath.Join(c.dir, consoleResultFile), consoleResult{bench.VerdictOf(code), measured}); err != nil {
 			return err
 		}
-		return measured.Report(code, machine).Store(c.dir)
+		return stopwatch.Report(measured, code, machine).Store(c.dir)
 	}
 
 	err := store()
@@ -116,7 +116,7 @@ func (c *benchCommand) concludeConsole(out io.Writer, measured *stopwatch.Result
 	case c.JSON:
 		err = textfmt.JSON(&c.jsonOut, consoleResult{bench.VerdictOf(code), measured})
 	default:
-		_, err = io.WriteString(out, textfmt.If(measured.Runs != nil, "\n")+measured.Summary())
+		_, err = io.WriteString(out, textfmt.If(measured.Runs != nil, "\n")+stopwatch.Summary(measured))
 	}
 	if err != nil {
 		code = result.ExitInternal

@@ -311,7 +311,7 @@ func (x *execution) printTimelines(ctx context.Context, r *runner.Runner, set *r
 	printed := 0
 	for i := range set.Calls {
 		c := &set.Calls[i]
-		if c.Kind != "cross" || c.ClientID == 0 {
+		if c.Kind != record.CrossCall || c.ClientID == 0 {
 			continue
 		}
 		if printed++; printed > maxTimelines {

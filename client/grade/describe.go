@@ -59,8 +59,8 @@ func OpenSubmission(o Options, name string) (_ *Opened, err error) {
 	if name, err = o.collectOne(name); err != nil {
 		return nil, err
 	}
-	o.Progress = withoutCount(o.Progress)
 	opened := &Opened{Name: name, Description: o.Suite.DescriptionOf(name), class: newGrader(o)}
+	opened.class.hidesCount = true
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, opened.Close())
@@ -84,17 +84,6 @@ func OpenSubmission(o Options, name string) (_ *Opened, err error) {
 	opened.Unproven = opened.class.unprovenLines(o.Dir, name, opened.Console.Forms)
 	opened.Plan, err = o.Suite.ConsolePlan()
 	return opened, err
-}
-
-// withoutCount drops the count of graded submissions from each message. progress may be nil.
-func withoutCount(progress func(string)) func(string) {
-	if progress == nil {
-		return nil
-	}
-	return func(text string) {
-		_, step, _ := strings.Cut(text, "; ")
-		progress(step)
-	}
 }
 
 // makeScratch makes a temporary class, which takes the copy and the logs of its build.

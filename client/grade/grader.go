@@ -107,10 +107,11 @@ type Options struct {
 // grader is the state of grading one class.
 type grader struct {
 	Options
-	factor  float64
-	secret  []byte
-	scratch string
-	hidden  []string
+	hidesCount bool // of graded submissions, in the progress of one that is only opened
+	factor     float64
+	secret     []byte
+	scratch    string
+	hidden     []string
 	// withheld are the reference server, its source, and the submissions that were not named.
 	withheld []string
 	// compilers finds them when a sandbox first needs them.
@@ -394,7 +395,9 @@ func (g *grader) progress(name, text string) {
 	for _, n := range textfmt.SortedKeys(g.state) {
 		all = append(all, escape.Text(n)+": "+g.state[n])
 	}
-	all = slices.Insert(all, 0, fmt.Sprintf("%d of %d graded", g.done, len(g.Submissions)))
+	if !g.hidesCount {
+		all = slices.Insert(all, 0, fmt.Sprintf("%d of %d graded", g.done, len(g.Submissions)))
+	}
 	g.Progress(strings.Join(all, "; "))
 }
 

@@ -222,6 +222,7 @@ func TestNoTextOfARunReachesAHiddenSection(t *testing.T) {
 	}
 	const secret = "424242"
 	verdicts, dir := []result.Verdict{result.Pass, result.Pass, result.Fail, result.Unknown}, t.TempDir()
+	known := result.Finding{Name: "known", Title: "a known mistake", Command: secret, Evidence: secret}
 	for seed := range uint64(60) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		result := score.SectionResult{Name: "basics", Status: []score.Status{score.Graded, score.Graded, score.Open, score.Broken}[r.IntN(4)], Note: secret}
@@ -232,7 +233,7 @@ func TestNoTextOfARunReachesAHiddenSection(t *testing.T) {
 			for j := range run.Sets {
 				set := &run.Sets[j]
 				set.Set, set.Verdict = j+1, verdicts[r.IntN(len(verdicts))]
-				set.Causes = append(set.Causes, report.Finding{Name: "known", Title: "a known mistake", Command: secret, Evidence: secret})
+				set.Causes = append(set.Causes, known)
 			}
 		}
 		s.Sections[0].Score(&result)

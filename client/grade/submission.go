@@ -169,12 +169,12 @@ func (s *submission) failAll(err error, b built) {
 
 // leaveOpen ends the attempts that were not reached or not finished. A later grading goes on with them.
 func (s *submission) leaveOpen(ctx context.Context) {
-	note := "not graded: the time budget was used up"
+	why := "the time budget was used up"
 	if ctx.Err() != nil {
-		note = "not graded: " + errInterrupted.Error()
+		why = errInterrupted.Error()
 	}
 	for _, a := range s.open {
-		a.result.Note = note
+		a.result.LeaveOpen(why)
 		s.file.offerWithNote(a)
 	}
 	s.open = nil

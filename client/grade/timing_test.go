@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"paxbank/client/bench/pace"
-	"paxbank/client/bench/stopwatch"
 	"paxbank/client/console/operator"
 	"paxbank/client/grade/gradebook"
 	"paxbank/client/grade/gradetest"
@@ -131,9 +130,9 @@ func TestConsoleThatCouldNotBeMeasured(t *testing.T) {
 		measured score.Measured
 		score    float64
 	}{
-		"fixed waits": {testset.CheckThroughput, score.Measured{Console: &stopwatch.Result{NoThroughput: "fixed waits"}}, -1},
-		"lost money":  {testset.CheckThroughput, score.Measured{Console: &stopwatch.Result{NoThroughput: "lost money", Runs: failed}}, 1},
-		"in bulk":     {testset.CheckP50, score.Measured{Throughput: 5, Console: &stopwatch.Result{Throughput: &pace.Throughput{}, NoLatency: "in bulk"}}, -1},
+		"fixed waits": {testset.CheckThroughput, score.Measured{Console: &pace.Result{NoThroughput: "fixed waits"}}, -1},
+		"lost money":  {testset.CheckThroughput, score.Measured{Console: &pace.Result{NoThroughput: "lost money", Runs: failed}}, 1},
+		"in bulk":     {testset.CheckP50, score.Measured{Throughput: 5, Console: &pace.Result{Throughput: &pace.Throughput{}, NoLatency: "in bulk"}}, -1},
 	} {
 		s := &suite.Section{Points: 1, Passes: score.PassesAll, Performance: []score.Threshold{{Measure: c.measure, Want: 1, Points: 2}}, Plan: &plan.Plan{Sets: make([]plan.Set, 1)}}
 		r := &score.SectionResult{Status: score.Graded, Console: "start: x", Factor: 1, Runs: []score.SectionRun{{Sets: []score.SetRun{{Verdict: result.Pass, Score: 1, Max: 1}}, Measured: c.measured}}}

@@ -81,7 +81,7 @@ func showsTimeouts(a *attempt) bool {
 
 // callClass is equal for calls that a delay slows down alike. All clusters and links have the same delays.
 type callClass struct {
-	kind     string // "intra", "cross", "read" or "move"
+	kind     record.CallKind
 	level    testset.Level
 	metFault bool // it may have had to wait for an election, which takes further messages
 }

@@ -9,7 +9,7 @@ import (
 )
 
 func TestACallThatWasServedClearsTheDelayForItsLike(t *testing.T) {
-	call := func(kind string, o outcome.Outcome) record.Call {
+	call := func(kind record.CallKind, o outcome.Outcome) record.Call {
 		return record.Call{Kind: kind, Outcome: o}
 	}
 	aborted, committed := call("cross", outcome.Aborted), call("cross", outcome.Committed)

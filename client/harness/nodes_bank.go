@@ -73,7 +73,7 @@ type nodeProcesses interface {
 	// DirectConnection describes a connection between two nodes that does not go through the proxy, or returns "".
 	DirectConnection() string
 	// Elsewhere says how the nodes may have communicated without the proxy, or returns "".
-	Elsewhere() string
+	Elsewhere() (why string, hasLooked bool)
 	// Listen opens a port that the nodes can reach, even from a sandbox.
 	Listen() (net.Listener, error)
 	// Stacks asks nodes where their threads stand, which ends them.
@@ -153,7 +153,7 @@ func (b *bank) whyNotDelayed(set *record.Set) string {
 	// A commit needs messages. If the proxy has seen none, the nodes have sent them in another way.
 	measured := speed.Measure(*set)
 	anyCommitted := measured.All.Committed > 0
-	crossShardCommitted := measured.Of("cross").Committed > 0
+	crossShardCommitted := measured.Of(record.CrossCall).Committed > 0
 	proxyUnused := b.proxy.Bypassed(anyCommitted, crossShardCommitted)
 	return cmp.Or(proxyUnused, b.processes.DirectConnection())
 }

@@ -13,6 +13,7 @@ import (
 // A bank that answers before others can know of a transfer gets no points. What was not seen, or
 // happened to single transfers, costs nothing.
 func TestReplication(t *testing.T) {
+	const offLinux = "no sockets are listed"
 	const transfers = `1,"(1, 2, 1)"` + "\n" + `,"(2, 1, 1)"` + "\n" + `,"(1, 3, 1)"` + "\n"
 	for _, c := range []struct {
 		name    string
@@ -27,13 +28,13 @@ func TestReplication(t *testing.T) {
 		{"half are alone", [3]int{0, 1, 2}, "", Pass, false},
 		{"most are alone", [3]int{1, 1, 2}, "", Fail, false},
 		{"most are alone, as far as seen", [3]int{1, 1, 2}, "node n1 has a connection of its own", Pass, true},
-		{"most are alone, off Linux", [3]int{1, 1, 2}, "this system does not tell to whom the nodes are connected", Unknown, false},
+		{"most are alone, off Linux", [3]int{1, 1, 2}, offLinux, Unknown, false},
 	} {
 		set := judgetest.Scene(t, transfers, "committed", "committed", "committed")
 		for i := range set.Calls {
 			set.Calls[i].Reached = c.reached[i]
 		}
-		set.Unseen = c.unseen
+		set.Unseen, set.SocketsUnknown = c.unseen, c.unseen == offLinux
 		v := judge.Judge(set, nil)
 		if v.Verdict != c.want || (v.Score == 1) != (c.want == Pass) {
 			t.Errorf("%s: %s, %g points: %q", c.name, v.Verdict, v.Score, judgetest.Bad(v))

@@ -79,7 +79,7 @@ func (b *tinyBank) batch() {
 		if !concurrent {
 			b.now += 10
 		}
-		kind := map[bool]string{true: "intra", false: "cross"}[tinyHome(c.From) == tinyHome(c.To)]
+		kind := map[bool]record.CallKind{true: "intra", false: "cross"}[tinyHome(c.From) == tinyHome(c.To)]
 		batch = append(batch, len(b.set.Calls))
 		b.set.Calls = append(b.set.Calls, record.Call{Command: b.command(c), Kind: kind, Start: b.now, End: b.now + 5})
 	}

@@ -3,10 +3,31 @@ package record
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"paxbank/client/input/testset"
 )
+
+// Omission says why a mid-flight command did nothing.
+type Omission string
+
+// The omissions.
+const (
+	LeftOut Omission = "left_out" // the set had given up its faults before
+	Missed  Omission = "missed"   // its situation did not come about, or it failed
+)
+
+// afterCommand stands between a command and its effect in the text of its event.
+const afterCommand = ": "
+
+// EventText returns the text of the event of a command, with what the command did.
+func EventText(c *testset.Command, effect string) string { return c.Text + afterCommand + effect }
+
+// Effect returns what the command of the event did, as EventText has got it.
+func (e *Event) Effect(c *testset.Command) string {
+	return strings.TrimPrefix(e.Text, c.Text+afterCommand)
+}
 
 // CommandKind returns the kind of the command that has caused an event, or 0 if none has.
 func (e *Event) CommandKind() (kind testset.Kind) {

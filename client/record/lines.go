@@ -183,7 +183,7 @@ type callLine struct {
 	Timestamp uint64           `json:"timestamp,omitzero"`
 	Batch     int              `json:"batch,omitzero"`
 	testset.Command
-	Kind       string          `json:"kind,omitzero"`
+	Kind       CallKind        `json:"kind,omitzero"`
 	Outcome    outcome.Outcome `json:"outcome,omitzero"`
 	Value      *int64          `json:"value,omitzero"`
 	Node       string          `json:"node,omitzero"`
@@ -248,22 +248,24 @@ func callsOf(lines []callLine) (calls []Call, err error) {
 
 // eventLine is one event. Number is its place among the set's.
 type eventLine struct {
-	Type   string    `json:"type"`
-	Set    int       `json:"set"`
-	At     Duration  `json:"start_us"`
-	Number int       `json:"number"`
-	Line   int       `json:"line,omitzero"`
-	Kind   EventKind `json:"kind,omitzero"` // absent in files of older programs
-	Nodes  []string  `json:"nodes,omitzero"`
-	Text   string    `json:"text,omitzero"`
+	Type     string    `json:"type"`
+	Set      int       `json:"set"`
+	At       Duration  `json:"start_us"`
+	Number   int       `json:"number"`
+	Line     int       `json:"line,omitzero"`
+	Kind     EventKind `json:"kind,omitzero"` // absent in files of older programs
+	Nodes    []string  `json:"nodes,omitzero"`
+	Text     string    `json:"text,omitzero"`
+	Omission Omission  `json:"omission,omitzero"`
 }
 
 func eventLineOf(set, number int, e *Event) *eventLine {
-	return &eventLine{Type: typeEvent, Set: set, At: Duration(e.At), Number: number, Line: e.Line, Kind: e.Kind, Nodes: e.Nodes, Text: e.Text}
+	return &eventLine{Type: typeEvent, Set: set, At: Duration(e.At), Number: number, Line: e.Line, Kind: e.Kind, Nodes: e.Nodes,
+		Text: e.Text, Omission: e.Omission}
 }
 
 func (l *eventLine) event() Event {
-	return Event{At: time.Duration(l.At), Line: l.Line, Kind: l.Kind, Nodes: l.Nodes, Text: l.Text}
+	return Event{At: time.Duration(l.At), Line: l.Line, Kind: l.Kind, Nodes: l.Nodes, Text: l.Text, Omission: l.Omission}
 }
 
 // problemLine is one of the set's problems.

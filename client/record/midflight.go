@@ -74,7 +74,7 @@ func (s *Set) RefusedTraffic() string {
 	if !s.Set.Traffic {
 		return ""
 	}
-	sent, executed := map[string]int64{}, map[string]int64{}
+	sent, executed := map[CallKind]int64{}, map[CallKind]int64{}
 	for i := range s.Calls {
 		c := &s.Calls[i]
 		if c.Command.Step == nil {
@@ -85,7 +85,7 @@ func (s *Set) RefusedTraffic() string {
 			executed[c.Kind]++
 		}
 	}
-	for _, kind := range []string{"intra", "cross"} {
+	for _, kind := range []CallKind{IntraCall, CrossCall} {
 		if condition.MostlyRefused(executed[kind], sent[kind]) {
 			return fmt.Sprintf("the bank refused the traffic, and executed %d of its %d %s-shard transfers", executed[kind], sent[kind], kind)
 		}

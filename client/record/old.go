@@ -39,7 +39,15 @@ func deriveKinds(set *Set) {
 // deriveReasons sets the typed reasons in files that have only the messages.
 func deriveReasons(set *Set) {
 	set.EndedBy = cmp.Or(set.EndedBy, interruptionIn(set.Unfinished))
+	set.SocketsUnknown = set.SocketsUnknown || strings.HasPrefix(set.Unseen, "this system does not tell")
+	for i := range set.Events {
+		e := &set.Events[i]
+		e.Omission = cmp.Or(e.Omission, omissionIn(e.Text))
+	}
 	for i := range set.Problems {
+		if p := &set.Problems[i]; p.Kind == "" {
+			p.GuessedKind = problemKindIn(p.Text)
+		}
 		switch p := &set.Problems[i]; {
 		case p.Reason != "":
 		case p.Kind == NoState && strings.HasSuffix(p.Text, "Status: no answer in time"):
@@ -77,12 +85,19 @@ func interruptionIn(unfinished string) Interruption {
 	return ""
 }
 
-// LikelyKind returns what was missing. In files of older programs only the text has it,
-// which is enough to name a cause but not to change a verdict.
-func (p *Problem) LikelyKind() ProblemKind {
-	if p.Kind != "" {
-		return p.Kind
+// omissionIn returns the one that the text of an event names in the words of releases up to 0.14.0, or "".
+func omissionIn(text string) Omission {
+	switch {
+	case strings.HasSuffix(text, ": left out"):
+		return LeftOut
+	case strings.Contains(text, ": skipped: "):
+		return Missed
 	}
+	return ""
+}
+
+// problemKindIn returns the kind that the text of a problem suggests, in files that have no kinds, or "".
+func problemKindIn(text string) ProblemKind {
 	for _, k := range [...]struct {
 		part string
 		kind ProblemKind
@@ -94,7 +109,7 @@ func (p *Problem) LikelyKind() ProblemKind {
 		{"to catch up", NotCaughtUp},
 		{"to apply all entries", NotIdle},
 	} {
-		if strings.Contains(p.Text, k.part) {
+		if strings.Contains(text, k.part) {
 			return k.kind
 		}
 	}

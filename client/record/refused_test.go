@@ -9,7 +9,7 @@ import (
 )
 
 func TestFaultsAreMissedIfTheTrafficWasRefused(t *testing.T) {
-	started := func(n int, kind string, o outcome.Outcome) []Call {
+	started := func(n int, kind CallKind, o outcome.Outcome) []Call {
 		return slices.Repeat([]Call{{Command: testset.Command{Step: new(testset.Step)}, Kind: kind, Reply: outcome.Reply{Outcome: o}}}, n)
 	}
 	refused := started(90, "cross", outcome.Aborted)

@@ -1,12 +1,13 @@
 package record
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
-	"paxbank/client/record/blocking"
 	"paxbank/internal/topology"
 )
 
@@ -86,47 +87,9 @@ type Set struct {
 	Semantics string `json:"semantics,omitzero"`
 	// Rules of the course, which refine the semantics course.
 	Rules outcome.Rules `json:"rules,omitzero"`
-	// StartBalances are the balances that the set started from, when they were not the
-	// topology's (--keep-state); else nil.
-	StartBalances map[int64]int64 `json:"balances,omitzero"`
-	// OmittedGain is nil unless the set is Abridged. It has, by the position of the cluster, what the omitted items
-	// have more than their initial balances.
-	OmittedGain map[int]int64 `json:"omitted_gain,omitzero"`
-	// Departure says why, with kept balances, the set did not begin where the file leads to: "set 1 was not run".
-	Departure string `json:"departure,omitzero"`
-	// Borrowed has the items whose unit the warm-up of an earlier set may not have got back, with their balances before
-	// it. No command of the run names them.
-	Borrowed map[int64]int64 `json:"borrowed,omitzero"`
-	// Outdated are the nodes that did not have all of StartBalances, since they were not live or had
-	// just come back: by item, the other balances that they had; nil if these are not known.
-	Outdated map[string]map[int64]int64 `json:"outdated,omitzero"`
-	// Former has, with StartBalances, the nodes that end the set with a state from before it: by item, the balances of that
-	// state that differ from StartBalances; nil if the earlier sets do not tell whether there was such a state. Former itself
-	// is nil for consoles, and in the records of earlier releases.
-	Former map[string]map[int64]int64 `json:"former,omitzero"`
-	// SearchGaveUp says that a search through the earlier sets ran out of steps, so that a mistake in this set could pass
-	// for a state which they have left. The set then cannot pass.
-	SearchGaveUp bool `json:"search_gave_up,omitzero"`
+	Inherited
 	// StepDivisor, if above 1, divides the limits of the judge's searches, to test what follows if they run out of steps.
 	StepDivisor int `json:"-"`
-	// Down has, with StartBalances, the nodes that are not live at the start: what they had of the items
-	// of the set's transfers, as far as that is known.
-	Down map[string]map[int64]int64 `json:"down,omitzero"`
-	// Disputed are, with StartBalances, the items on which live replicas disagreed after an earlier set,
-	// ascending.
-	Disputed []int64 `json:"disputed,omitzero"`
-	// Deviations are the balances of Disputed items on the replicas that had them wrong, by node and item.
-	Deviations map[string]map[int64]int64 `json:"deviations,omitzero"`
-	// StartOwners are the items that were not in their first cluster when the set began
-	// (--keep-state), with the id of the cluster that had them.
-	StartOwners map[int64]string `json:"owners,omitzero"`
-	// Carried are the transfers of earlier sets (--keep-state) whose outcome the client or one of their clusters did not
-	// know when the set began: each may have taken effect before, or in this set, on either side. Their outcome is what was
-	// found out in this set. StartBalances has none of them; if Former is nil, it may have any of their sides.
-	Carried []Call `json:"-"`
-	// LockHolders are, with StartBalances, the transfers and moves of earlier sets that may still hold a lock when the set
-	// begins. It is nil in the records of releases up to 0.11.0, which do not know them.
-	LockHolders []blocking.Transfer `json:"lock_holders,omitzero"`
 
 	// What happened.
 	Started, Ended time.Duration `json:"-"`
@@ -176,6 +139,8 @@ type Set struct {
 	Enforcement *Enforcement `json:"enforcement,omitzero"`
 	// Unseen is why nodes may have told each other something that Call.Reached does not count.
 	Unseen string `json:"unseen,omitzero"`
+	// SocketsUnknown says that this is only because the operating system does not list the connections of the nodes.
+	SocketsUnknown bool `json:"sockets_unknown,omitzero"`
 	// Audit are the items that were read back at the end, ascending.
 	Audit []AuditRead `json:"-"`
 
@@ -284,12 +249,23 @@ type Found struct {
 	Evidence string `json:"evidence,omitzero"`
 }
 
+// CallKind says what a call asks of the bank. The values are stored, and are the words that reports use.
+type CallKind string
+
+// The kinds of calls.
+const (
+	IntraCall CallKind = "intra" // a transfer within one cluster
+	CrossCall CallKind = "cross" // a transfer from one cluster to another
+	ReadCall  CallKind = "read"
+	MoveCall  CallKind = "move"
+)
+
 // Call is one command and what the bank answered.
 type Call struct {
 	Command testset.Command
 	outcome.Reply
-	Batch int    // from 1 within the set
-	Kind  string // "intra", "cross", "read" or "move"
+	Batch int // from 1 within the set
+	Kind  CallKind
 	// ClientID and Timestamp name a transfer in logs and timelines.
 	ClientID   outcome.ClientID
 	Timestamp  uint64
@@ -347,6 +323,8 @@ type Event struct {
 	// changed nothing.
 	Nodes []string
 	Text  string // for people
+	// Omission is set if a mid-flight command did nothing.
+	Omission Omission
 }
 
 // EventKind says what an Event is about.
@@ -391,6 +369,17 @@ type Problem struct {
 	Answer outcome.Outcome `json:"answer,omitzero"`
 	// Logged is, with Watched, a sentence with an error that one of the nodes has printed during the set.
 	Logged string `json:"logged,omitzero"`
+	// GuessedKind is set in a file that has no Kind. It is enough to name a cause, but not to change a verdict.
+	GuessedKind ProblemKind `json:"-"`
+}
+
+// LikelyKind returns what was missing, or else the guess.
+func (p *Problem) LikelyKind() ProblemKind { return cmp.Or(p.Kind, p.GuessedKind) }
+
+// LoggedError returns the node's own words in Logged, which stand in quotation marks, or "".
+func (p *Problem) LoggedError() string {
+	_, quoted, _ := strings.Cut(p.Logged, `"`)
+	return strings.TrimSuffix(quoted, `"`)
 }
 
 // ProblemKind says what was missing.

@@ -3,7 +3,6 @@ package record
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"paxbank/client/input/faults"
@@ -69,7 +68,7 @@ func TraceOf(started time.Time, set *Set) *trace.Trace {
 			}
 			out.Nodes, out.Start, out.End = event.Nodes, micros(event.At), micros(event.At)
 			if c.Step != nil {
-				out.Message = strings.TrimPrefix(event.Text, c.Text+": ")
+				out.Message = event.Effect(c)
 			}
 			for _, e := range links.after(c, event.Nodes) {
 				e.Time, e.Commands = out.End, []int{i + 1}

@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -174,9 +173,6 @@ func (p *printer) causeAboveStatement(v *result.SetVerdict) {
 	}
 }
 
-// banksWords finds where the evidence of a cause quotes what the bank has printed or answered.
-var banksWords = regexp.MustCompile(`printed|error from|the message|^\w+ \(`)
-
 // statementRepeatsCause reports whether the first statement of a set is about the item of its first cause, and the
 // cause does not quote the bank. A quotation is often the whole bug, so the statement has to make room for it.
 func statementRepeatsCause(v *result.SetVerdict) bool {
@@ -184,7 +180,7 @@ func statementRepeatsCause(v *result.SetVerdict) bool {
 		return false
 	}
 	cause := &v.Causes[0]
-	return cmp.Or(cause.Items...) == v.Statements[0].Item && !banksWords.MatchString(cause.Evidence)
+	return cmp.Or(cause.Items...) == v.Statements[0].Item && !cause.QuotesBank
 }
 
 // explore tells a bank that has passed how to look for the mistakes that its sets do not show.

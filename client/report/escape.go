@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"paxbank/client/support/textfmt"
 )
 
 // Names, messages and outputs come from untrusted programs. Each of their strings is passed
@@ -52,22 +54,10 @@ func isPrintableASCII(s string) bool {
 	return !strings.ContainsFunc(s, func(r rune) bool { return r < ' ' || r > '~' })
 }
 
-// cut shortens s to at most limit bytes and appends the number of missing bytes.
-func cut(s string, limit int) string {
-	if len(s) <= limit {
-		return s
-	}
-	n := limit
-	for n > 0 && !utf8.RuneStart(s[n]) {
-		n--
-	}
-	return fmt.Sprintf("%s… (%d more bytes)", s[:n], len(s)-n)
-}
-
 // oneLine returns s for a name or a cell of a table.
-func oneLine(s string, limit int) string { return visible(cut(s, limit), "") }
+func oneLine(s string, limit int) string { return visible(textfmt.CutBytes(s, limit), "") }
 
 // lines returns s for a text of several lines.
 func lines(s string, limit int) string {
-	return visible(cut(strings.ReplaceAll(s, "\r\n", "\n"), limit), "\n\t")
+	return visible(textfmt.CutBytes(strings.ReplaceAll(s, "\r\n", "\n"), limit), "\n\t")
 }

@@ -180,8 +180,8 @@ func PerformanceCSV(w io.Writer, run *record.Run) error {
 		}
 		row("all", p.Transactions, p.Committed, p.Reads, fmt.Sprintf("%.1f", p.ThroughputTPS), p.LatencyMicros)
 		for _, kind := range kinds {
-			if k, ok := p.ByKind[kind]; ok {
-				row(kind, k.Transactions, k.Committed, k.Reads, "", k.LatencyMicros)
+			if k, ok := p.ByKind[string(kind)]; ok {
+				row(string(kind), k.Transactions, k.Committed, k.Reads, "", k.LatencyMicros)
 			}
 		}
 		if p.LockHold.Count > 0 {

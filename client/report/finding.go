@@ -5,82 +5,16 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/input/testset"
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
 	"paxbank/client/support/textfmt"
 )
 
-// Finding is a mistake as readers of a report see it: a known cause or, if none was found,
-// the first check that did not pass. The JSON names are those of grade.json.
-type Finding struct {
-	Name     string `json:"name,omitempty"` // of a known cause, as in result.Cause
-	Title    string `json:"title"`          // one sentence
-	Line     int    `json:"line,omitempty"` // in the test set
-	Command  string `json:"command,omitempty"`
-	Evidence string `json:"evidence,omitempty"`
-	Rule     string `json:"rule,omitempty"`
-	// More is the number of further checks that did not pass, and Following how many of these were shown to
-	// follow from the mistake.
-	More      int `json:"more,omitempty"`
-	Following int `json:"following,omitempty"`
-}
-
-// maxEvidence bounds the text of a check that takes the place of a cause.
-const maxEvidence = 400
-
-// Findings returns the mistakes of a set, the most important first, or nil if it passed or was skipped.
-func Findings(v *result.SetVerdict) []Finding {
-	list := findingsOfChecks(v)
-	if len(list) > 0 {
-		list[0].Evidence = strings.Join(append(nonEmpty(list[0].Evidence), factsOfSet(v, &list[0])...), "; ")
-	}
-	return list
-}
-
-// factsOfSet returns what may explain all mistakes of a set, and belongs to no single command: an exception, the
-// answers that paxbank has typed, and how the balances were read.
-func factsOfSet(v *result.SetVerdict, first *Finding) []string {
-	return append(nonEmpty(untoldException(v, first), v.Replies), v.Caveats...)
-}
-
-// untoldException returns the exception of a set, unless its first finding quotes one already.
-func untoldException(v *result.SetVerdict, first *Finding) string {
-	if quotation.MatchString(first.Evidence) {
-		return ""
-	}
-	return v.Exception
-}
-
-func findingsOfChecks(v *result.SetVerdict) []Finding {
-	var list []Finding
-	for i := range v.Causes {
-		c := &v.Causes[i]
-		list = append(list, Finding{c.Name, c.Title, c.Line, c.Command, c.Evidence, c.Rule, max(0, len(c.Checks)-1), max(0, c.Consequences-1)})
-	}
-	if len(list) > 0 || v.Verdict == result.Pass || v.Skipped {
-		return list
-	}
-	first := slices.IndexFunc(v.Checks, func(c result.Check) bool { return c.Verdict == v.Verdict })
-	if first < 0 {
-		return nil
-	}
-	c := &v.Checks[first]
-	f := Finding{Title: headOf(c)}
-	f.Evidence, _, _ = strings.Cut(c.Message, "\n")
-	f.Evidence = cut(f.Evidence, maxEvidence)
-	if c.Missed != nil {
-		f.Evidence = placeOfRow(c) + ": " + f.Evidence
-	}
-	f.More = len(notPassed(v.Checks)) - 1
-	return []Finding{f}
-}
-
 // findings returns the mistakes of the set. All texts are on one line and printable.
-func (s *GradedSet) findings() []Finding {
+func (s *GradedSet) findings() []result.Finding {
 	list := s.Findings
 	if list == nil {
-		list = Findings(&s.SetVerdict)
+		list = result.Findings(&s.SetVerdict)
 	}
 	list = slices.Clone(list)
 	for i := range list {
@@ -89,38 +23,6 @@ func (s *GradedSet) findings() []Finding {
 		f.Command = oneLine(f.Command, maxCell)
 	}
 	return list
-}
-
-// Place returns where the mistake shows: "line 45 (1001, 3008, 4)", or "".
-func (f Finding) Place() string {
-	return strings.TrimSpace(textfmt.If(f.Line != 0, "line %d ", f.Line) + testset.InWords(f.Command))
-}
-
-// Where returns the place and the evidence on one line.
-func (f Finding) Where() string {
-	if f.Place() == "" || f.Evidence == "" {
-		return f.Place() + f.Evidence
-	}
-	return f.Place() + ": " + f.Evidence
-}
-
-// Rest describes the further checks, or returns "".
-func (f Finding) Rest() string {
-	var parts []string
-	if f.Following > 0 {
-		parts = append(parts, textfmt.Count(f.Following, "more check failed because of this", "more checks failed because of this"))
-	}
-	if others := f.More - f.Following; others > 0 {
-		parts = append(parts, textfmt.Count(others, "more check did not pass", "more checks did not pass"))
-	}
-	return strings.Join(parts, "; ")
-}
-
-// details returns the lines below the title.
-func (f Finding) details() []string { return nonEmpty(f.Where(), f.Rule, f.Rest()) }
-
-func nonEmpty(texts ...string) []string {
-	return slices.DeleteFunc(texts, func(text string) bool { return text == "" })
 }
 
 // mistake is an entry of the summary at the beginning of a report.

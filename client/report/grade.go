@@ -83,9 +83,11 @@ type Section struct {
 	// Output is a text for the student, which precedes the results of the checks.
 	Output string
 	// Note is the reason why there are no further results, such as NotRun.
-	Note     string
-	Duration time.Duration
-	Sets     []GradedSet
+	Note string
+	// NotReached: the run or the grading has not come to the section.
+	NotReached bool
+	Duration   time.Duration
+	Sets       []GradedSet
 }
 
 // GradedSet is one set that was run for a section.
@@ -98,8 +100,8 @@ type GradedSet struct {
 	Note string
 	// Earlier are the tries of the set that do not count.
 	Earlier []record.Try
-	// Findings are the mistakes; nil means those of the verdict. See the function Findings.
-	Findings []Finding
+	// Findings are the mistakes; nil means those of the verdict. See result.Findings.
+	Findings []result.Finding
 	// Again has the commands for a shell that repeat the set, or is "".
 	Again string
 	// Dir is the run directory, or "". HTML reads from its logs what a console printed around the
@@ -173,7 +175,7 @@ func FromRun(run *record.Run, verdicts []result.SetVerdict, planned ...Planned) 
 		g.Command = escape.CommandLine(append([]string{"paxbank"}, run.Args...))
 	}
 	section := func(set, line int) Section {
-		return Section{Name: fmt.Sprintf("Set %d", set), Number: fmt.Sprint(set), TestSet: run.TestSet, Line: line, Verdict: result.Unknown}
+		return Section{Name: setName(set), Number: fmt.Sprint(set), TestSet: run.TestSet, Line: line, Verdict: result.Unknown}
 	}
 	done := map[int]bool{}
 	for i := range run.Sets {
@@ -207,7 +209,7 @@ func FromRun(run *record.Run, verdicts []result.SetVerdict, planned ...Planned) 
 	for _, p := range planned {
 		if !done[p.Set] {
 			s := section(p.Set, p.Line)
-			s.Max, s.Note = p.Max, missing
+			s.Max, s.Note, s.NotReached = p.Max, missing, true
 			s.Output = strings.Join(triedTexts(run.Ahead[p.Set]), "\n")
 			g.Sections = append(g.Sections, s)
 			done[p.Set] = true
@@ -378,7 +380,7 @@ func (g *Grade) number(i int) string {
 // brief returns the text for the column Note of a table of sections: its visibility, if it is
 // restricted, its note, and which sets were run again.
 func (s *Section) brief() string {
-	return oneLine(strings.Join(nonEmpty(s.restriction(), firstLine(s.Note), s.runAgain()), "; "), maxCell)
+	return oneLine(strings.Join(textfmt.NonEmpty(s.restriction(), firstLine(s.Note), s.runAgain()), "; "), maxCell)
 }
 
 // restriction returns the visibility in words, or "" if students see the section.
@@ -411,7 +413,7 @@ func (s *Section) text(tables bool) string {
 		set := &s.Sets[i]
 		text := strings.Join(slices.Concat([]string{set.headline()}, set.remarks(), triedTexts(set.Earlier)), "\n  ")
 		for _, f := range set.findings() {
-			text += "\n  " + strings.Join(append([]string{f.Title}, f.details()...), "\n    ")
+			text += "\n  " + strings.Join(append([]string{f.Title}, f.Details()...), "\n    ")
 		}
 		if set.Again != "" {
 			text += "\n\nRepeat it in the directory of your project:\n\n" + set.Again
@@ -430,7 +432,7 @@ func (s *Section) text(tables bool) string {
 		}
 		parts = append(parts, set.failures())
 	}
-	return lines(strings.Join(nonEmpty(parts...), "\n\n"), maxOutput+min(again, maxAgain))
+	return lines(strings.Join(textfmt.NonEmpty(parts...), "\n\n"), maxOutput+min(again, maxAgain))
 }
 
 // title says what the set tests, or is "". It comes from the record, which the view of a hidden set lacks.
@@ -441,17 +443,20 @@ func (s *GradedSet) title() string {
 	return oneLine(s.Result.Set.Title, maxName)
 }
 
+// setName returns the name of the section that has just one set of a run.
+func setName(number int) string { return fmt.Sprintf("Set %d", number) }
+
 // titledName returns the name of the section. That of a single set is followed by its title.
 func (s *Section) titledName() string {
-	if len(s.Sets) == 1 && strings.HasSuffix(s.Name, fmt.Sprintf("Set %d", s.Sets[0].Set)) {
-		return strings.Join(nonEmpty(s.Name, s.Sets[0].title()), ": ")
+	if len(s.Sets) == 1 && strings.HasSuffix(s.Name, setName(s.Sets[0].Set)) {
+		return strings.Join(textfmt.NonEmpty(s.Name, s.Sets[0].title()), ": ")
 	}
 	return s.Name
 }
 
 // headline returns the heading of a set within its section: "Set 3 (a leader fails): fail, 0 of 2 points".
 func (s *GradedSet) headline() string {
-	text := fmt.Sprintf("Set %d", s.Set)
+	text := setName(s.Set)
 	if title := s.title(); title != "" {
 		text += " (" + title + ")"
 	}
@@ -470,7 +475,7 @@ func (s *GradedSet) headline() string {
 
 // about returns the circumstances of a set: its line and the live nodes.
 func (s *GradedSet) about() string {
-	parts := nonEmpty(oneLine(s.Note, maxMessage))
+	parts := textfmt.NonEmpty(oneLine(s.Note, maxMessage))
 	if s.Line > 0 {
 		parts = append(parts, fmt.Sprintf("line %d", s.Line))
 	}
@@ -508,5 +513,5 @@ func (s *GradedSet) remarks() (remarks []string) {
 // isSet reports whether the section consists of this set and has its name, as in the grade
 // of a run.
 func (s *Section) isSet(set *GradedSet) bool {
-	return len(s.Sets) == 1 && s.Name == fmt.Sprintf("Set %d", set.Set)
+	return len(s.Sets) == 1 && s.Name == setName(set.Set)
 }

@@ -75,7 +75,7 @@ func suiteGrade(t *testing.T) *Grade {
 			{Name: "Secret", TestSet: "tests/secret.csv", Visibility: Hidden, Verdict: result.Fail, Max: 20, Output: "the secret output", Sets: []GradedSet{set(result.Fail, bad)}},
 			{Name: "Later", TestSet: "tests/later.csv", Visibility: AfterPublished, Verdict: result.Pass, Score: 3, Max: 3},
 			{Name: "Unclear", TestSet: "tests/unclear.csv", Line: 7, Verdict: result.Unknown, Max: 4, Sets: []GradedSet{set(result.Unknown, good, open)}},
-			{Name: "Throughput", TestSet: "tests/bulk.csv", Line: 2, Verdict: result.Unknown, Max: 4, Note: NotRun},
+			{Name: "Throughput", TestSet: "tests/bulk.csv", Line: 2, Verdict: result.Unknown, Max: 4, Note: NotRun, NotReached: true},
 			{Name: "Speed", TestSet: "tests/speed.csv", Verdict: result.Unknown, Max: 6, NotGraded: true, Note: "the disk was full"},
 		},
 		Leaderboard: []Metric{{Name: "throughput", Value: 1234.56789}, {Name: "p99 (ms)", Value: 20, Ascending: true}, {Name: "none", Value: math.NaN()}},
@@ -136,7 +136,7 @@ func TestFromRun(t *testing.T) {
 		Suite: "sample.csv", Started: run.Started, Containment: run.Containment, Duration: us(2_500_000), Verdict: result.Fail, Max: 4, Sections: []Section{
 			{Name: "Set 1", Number: "1", TestSet: "sample.csv", Line: 1, Verdict: result.Fail, Max: 3, Duration: us(2_499_990),
 				Sets: []GradedSet{{SetVerdict: verdicts[0], Line: 1, Result: &run.Sets[0]}}},
-			{Name: "Set 7", Number: "7", TestSet: "sample.csv", Line: 7, Verdict: result.Unknown, Max: 1, Note: NotRun},
+			{Name: "Set 7", Number: "7", TestSet: "sample.csv", Line: 7, Verdict: result.Unknown, Max: 1, Note: NotRun, NotReached: true},
 		}}
 	if diff := cmp.Diff(want, g, cmpopts.IgnoreFields(GradedSet{}, "Result", "Before")); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
@@ -280,7 +280,7 @@ func TestChecksAreNotMoreSevereThanTheSection(t *testing.T) {
 		{Section{Name: "s", Verdict: result.Unknown, Sets: []GradedSet{bad}}, 1, 0, 1, "::warning title=s%3A the money of the bank should add up::gone\n"},
 		{Section{Name: "s", Verdict: result.Fail, Sets: []GradedSet{bad}}, 1, 1, 0, "::error title=s%3A the money of the bank should add up::gone\n"},
 		{Section{Name: "s", Verdict: result.Fail, Output: "does not build\nx"}, 1, 1, 0, "::error title=s::does not build\n"},
-		{Section{Name: "s", Verdict: result.Unknown, Note: NotRun, TestSet: "t.csv", Line: 3}, 1, 0, 1, "::warning file=t.csv,line=3,title=s::not run yet\n"},
+		{Section{Name: "s", Verdict: result.Unknown, Note: NotRun, NotReached: true, TestSet: "t.csv", Line: 3}, 1, 0, 1, "::warning file=t.csv,line=3,title=s::not run yet\n"},
 	} {
 		g := &Grade{Suite: "x", Sections: []Section{tc.section}}
 		g.Total()
@@ -383,19 +383,19 @@ func TestFindings(t *testing.T) {
 		{Check: "views", Verdict: result.Unknown}, {Source: result.SourceOracle, Check: "balance", Target: "3", Expected: "80", Actual: "79", Verdict: result.Fail, Message: "item 3 on n1: 79\nmore"},
 		{Check: "money", Verdict: result.Fail}, {Check: "locks", Verdict: result.Pass},
 	}}
-	want := []Finding{{Title: "the balance of item 3 should be right", Evidence: "item 3 on n1: 79", More: 2}}
-	if diff := cmp.Diff(want, Findings(&v)); diff != "" {
+	want := []result.Finding{{Title: "the balance of item 3 should be right", Evidence: "item 3 on n1: 79", More: 2}}
+	if diff := cmp.Diff(want, result.Findings(&v)); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 	if got := want[0].Rest(); got != "2 more checks did not pass" {
 		t.Errorf("the rest: %q", got)
 	}
 	v.Causes = []result.Cause{{Name: "applied-twice", Title: "a transfer is applied twice", Line: 4, Command: "(1, 3, 1)", Evidence: "item 3 has 79", Checks: []int{2, 1, 0}, Consequences: 3}}
-	f := Findings(&v)
+	f := result.Findings(&v)
 	if len(f) != 1 || f[0].Where() != "line 4 (1, 3, 1): item 3 has 79" || f[0].Rest() != "2 more checks failed because of this" {
 		t.Errorf("%+v", f)
 	}
-	if v.Verdict, v.Causes = result.Pass, nil; Findings(&v) != nil {
+	if v.Verdict, v.Causes = result.Pass, nil; result.Findings(&v) != nil {
 		t.Error("a set that passed has mistakes")
 	}
 }

@@ -3,7 +3,6 @@ package report
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"paxbank/client/judge/result"
 	"paxbank/client/support/lists"
@@ -71,5 +70,5 @@ func (s *Section) notRun() bool {
 	if len(s.Sets) == 1 {
 		return s.Sets[0].Skipped
 	}
-	return len(s.Sets) == 0 && s.Verdict == result.Unknown && strings.HasPrefix(s.Note, "not run")
+	return s.NotReached && len(s.Sets) == 0 && s.Verdict == result.Unknown
 }

@@ -16,6 +16,7 @@ import (
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
+	"paxbank/client/support/textfmt"
 )
 
 // hostile are strings with which a submission could try to inject syntax. Each contains
@@ -143,7 +144,7 @@ func TestLongStringsAreTruncated(t *testing.T) {
 			t.Errorf("%s does not contain %q", f.name, want)
 		}
 	}
-	if got, want := cut("aéb", 2), "a… (3 more bytes)"; got != want {
+	if got, want := textfmt.CutBytes("aéb", 2), "a… (3 more bytes)"; got != want {
 		t.Errorf("cut within a character: %q, want %q", got, want)
 	}
 }

@@ -53,7 +53,7 @@ type (
 	htmlSet struct {
 		Row                    htmlRow
 		Open                   bool
-		Findings               []Finding
+		Findings               []result.Finding
 		First                  bool // the page opens on its evidence
 		Statements             []htmlStatement
 		Log                    *htmlLog

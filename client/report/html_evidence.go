@@ -8,6 +8,7 @@ import (
 	"paxbank/client/judge/statement"
 	"paxbank/client/record"
 	"paxbank/client/report/mergedlog"
+	"paxbank/client/support/textfmt"
 )
 
 const (
@@ -117,4 +118,4 @@ func bystanders(set *record.Set, lines []int) (nodes []string) {
 }
 
 // logLine returns a line of the merged log for a page.
-func logLine(l mergedlog.Quoted) string { return cut(l.String(), maxLineBytes) }
+func logLine(l mergedlog.Quoted) string { return textfmt.CutBytes(l.String(), maxLineBytes) }

@@ -167,7 +167,7 @@ func (g *Grade) junitSuite(i int) junitSuite {
 		}
 		if passedWithoutFault(&set.SetVerdict) {
 			add(prefix+"fault", nil, result.Pass)
-			why := strings.Join(nonEmpty("passed "+withoutItsFault, set.about()), ": ")
+			why := strings.Join(textfmt.NonEmpty("passed "+withoutItsFault, set.about()), ": ")
 			out.Cases[len(out.Cases)-1].Skipped = &junitSkip{oneLine(why, maxMessage)}
 			out.Skipped++
 		}
@@ -211,7 +211,7 @@ func junitOf(c *result.Check) *junitDefect {
 
 // whatWasSeen returns the message of a check, below a line with both values if the check shows them.
 func whatWasSeen(c *result.Check) string {
-	return strings.TrimSpace(textfmt.If(showsValues(c), "want %s, got %s\n", orDash(c.Expected), orDash(c.Actual)) + c.Message)
+	return strings.TrimSpace(textfmt.If(c.ShowsValues(), "want %s, got %s\n", orDash(c.Expected), orDash(c.Actual)) + c.Message)
 }
 
 // firstLine returns the first line of the first text that is not empty.

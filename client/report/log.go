@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"paxbank/client/record"
+	"paxbank/client/support/textfmt"
 )
 
 // shownLog is what PrintLog shows of one log, and the nodes that have it.
@@ -99,7 +100,7 @@ func logRows(entries []record.LogRow) (rows []shownEntry) {
 
 func (p *printer) log(log *shownLog) {
 	p.title("PrintLog(%s)", strings.Join(log.nodes, ", "))
-	for _, note := range nonEmpty(log.omitted, log.failure) {
+	for _, note := range textfmt.NonEmpty(log.omitted, log.failure) {
 		p.printf("%s\n", note)
 	}
 	if log.rows == nil {
@@ -124,7 +125,7 @@ func (p *printer) log(log *shownLog) {
 		}
 		short.add(index, seq, r.phase, r.text, r.status, r.effect, ballot, peerSeq)
 
-		state := strings.Join(nonEmpty(r.status, strings.ReplaceAll(r.effect, "_", " ")), ", ")
+		state := strings.Join(textfmt.NonEmpty(r.status, strings.ReplaceAll(r.effect, "_", " ")), ", ")
 		narrowest.add(index, seq, r.phase, r.text, state, ballot, peerSeq)
 	}
 	if len(short.fit(columnsOf(p.w))) > 1 {

@@ -56,7 +56,7 @@ func (m *markdown) set(s *Section, set *GradedSet) {
 	}
 	for _, f := range set.findings() {
 		m.paragraph("**" + inline(f.Title) + "**")
-		for _, text := range f.details() {
+		for _, text := range f.Details() {
 			m.paragraph(escapeMarkdown(text))
 		}
 	}

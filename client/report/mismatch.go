@@ -25,7 +25,7 @@ func untold(sets []result.SetVerdict, mistakes []*told) []result.SetVerdict {
 	rest := slices.Clone(sets)
 	for _, m := range mistakes {
 		v := &sets[m.set]
-		evidence := Findings(v)[m.cause].Evidence
+		evidence := result.Findings(v)[m.cause].Evidence
 		rows := rowsOfCause(v, m.cause)
 		inFull := rows[:min(len(rows), maxMissedRows)]
 

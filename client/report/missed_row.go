@@ -1,7 +1,6 @@
 package report
 
 import (
-	"fmt"
 	"slices"
 
 	"paxbank/client/input/rowkind"
@@ -29,9 +28,6 @@ func breaksRules(v *result.SetVerdict) bool {
 		return c.Verdict == result.Fail && c.Source != result.SourceExpected
 	})
 }
-
-// placeOfRow returns the file and line of a missed row, in the form that editors follow.
-func placeOfRow(c *result.Check) string { return fmt.Sprintf("%s:%d", c.Missed.File, c.ExpectedLine) }
 
 // resultOfRow returns the verdict of a row for a table, with whose mistake it is if that is known.
 func resultOfRow(c *result.Check, bankFailed bool) string {
@@ -87,7 +83,7 @@ func (p *printer) missedRows(v *result.SetVerdict, i int) bool {
 //	  This row is wrong: item 3001 ends with 15, because ...
 func (p *printer) missedRow(c *result.Check) {
 	const got = "    got      "
-	p.text("  ", 2, 6, placeOfRow(c)+": "+c.Missed.Subject)
+	p.text("  ", 2, 6, c.PlaceOfRow()+": "+c.Missed.Subject)
 	p.text("    expected ", len(got), len(got), c.Expected)
 	p.text(got, len(got), len(got), c.Missed.Got)
 

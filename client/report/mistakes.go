@@ -2,7 +2,6 @@ package report
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,7 +32,7 @@ func mistakesOf(sets []result.SetVerdict, first int) (list []*told) {
 	earlier := map[string]*told{}
 	add := func(set int) {
 		v := &sets[set]
-		findings := Findings(v)
+		findings := result.Findings(v)
 		for i, f := range findings[:min(len(findings), maxCauses)] {
 			key := sameness(v, i, &f)
 			switch same := earlier[key]; {
@@ -63,16 +62,13 @@ func (t *told) addSet(number int) {
 	}
 }
 
-// quotation finds the bank's own words in the evidence of a mistake. Other words are another fact, and are told too.
-var quotation = regexp.MustCompile(`printed ".*"`)
-
 // sameness returns a text that is equal for findings of the same mistake. f is the i-th finding of a set.
-func sameness(v *result.SetVerdict, i int, f *Finding) string {
+func sameness(v *result.SetVerdict, i int, f *result.Finding) string {
 	switch {
 	case rowsOfCause(v, i) != nil: // each row has to be corrected
 		return fmt.Sprint(v.Set, i)
-	case f.Name != "":
-		return fmt.Sprint(v.Verdict, f.Name, f.Title, quotation.FindString(f.Evidence))
+	case f.Name != "": // another error in a log is another fact, and is told too
+		return fmt.Sprint(v.Verdict, f.Name, f.Title, v.Causes[i].Logged)
 	}
 	return string(v.Verdict) + f.Title + f.Evidence
 }

@@ -26,11 +26,11 @@ const overlapped = "some sets ran in parallel on copies of the bank; --no-overla
 const widePerformance = 100
 
 // kindLabels name the kinds of commands in the table.
-var kindLabels = map[string]string{
-	"intra": "within a cluster",
-	"cross": "across clusters",
-	"read":  "reads",
-	"move":  "moves of items",
+var kindLabels = map[record.CallKind]string{
+	record.IntraCall: "within a cluster",
+	record.CrossCall: "across clusters",
+	record.ReadCall:  "reads",
+	record.MoveCall:  "moves of items",
 }
 
 // PrintPerformance prints the throughput of a set, the latencies by kind, and the time for which locks

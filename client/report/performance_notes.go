@@ -107,6 +107,6 @@ func leftOutNote(whole *speed.Speed) string {
 	delete(refusals, outcome.Unknown)
 	unknown := whole.Outcomes[outcome.Unknown]
 
-	counts := nonEmpty(otherOutcomes(refusals), textfmt.If(unknown > 0, "%d without a clear answer", unknown))
+	counts := textfmt.NonEmpty(otherOutcomes(refusals), textfmt.If(unknown > 0, "%d without a clear answer", unknown))
 	return textfmt.If(len(counts) > 0, "Commands that did not succeed: %s", strings.Join(counts, ", "))
 }

@@ -210,8 +210,8 @@ func (p *printer) calls(set *record.Set, show func(int) bool, withFaults bool) {
 		if c.Attempts == 0 { // it was not sent
 			latency = "-"
 		}
-		full.add(number, strconv.Itoa(c.Batch), l.Text, c.Kind, string(c.Outcome), value, latency, strconv.Itoa(c.Attempts), note)
-		short.add(number, l.Text, c.Kind, latency, answer)
+		full.add(number, strconv.Itoa(c.Batch), l.Text, string(c.Kind), string(c.Outcome), value, latency, strconv.Itoa(c.Attempts), note)
+		short.add(number, l.Text, string(c.Kind), latency, answer)
 	}
 	p.oneOf(full, short)
 }
@@ -233,7 +233,7 @@ func noteOf(c *record.Call) string {
 
 // outcomeTable returns the number of calls by kind and outcome.
 func outcomeTable(set *record.Set) *table {
-	count := map[string]map[outcome.Outcome]int{}
+	count := map[record.CallKind]map[outcome.Outcome]int{}
 	seen := map[outcome.Outcome]bool{}
 	for i := range set.Calls {
 		c := &set.Calls[i]
@@ -256,7 +256,7 @@ func outcomeTable(set *record.Set) *table {
 			continue
 		}
 		total := 0
-		row := []string{kind, ""}
+		row := []string{string(kind), ""}
 		for _, o := range columns {
 			row = append(row, strconv.Itoa(count[kind][o]))
 			total += count[kind][o]
@@ -279,7 +279,7 @@ func printChecks(w io.Writer, set int, v *result.SetVerdict, opts Options) error
 		p.title("Checks that did not pass")
 	}
 	for _, c := range bad {
-		p.printf("%-7s  %s", opts.paint(c.Verdict), headOf(c))
+		p.printf("%-7s  %s", opts.paint(c.Verdict), c.Heading())
 		if c.ExpectedLine > 0 {
 			p.printf(", line %d of the expected file", c.ExpectedLine)
 		}
@@ -306,15 +306,6 @@ func printChecks(w io.Writer, set int, v *result.SetVerdict, opts Options) error
 		points(v.Score), points(v.MaxScore), len(v.Checks)-len(bad), len(v.Checks))
 	return p.err
 }
-
-// headOf returns the demand of a check, with both values if the check shows them.
-func headOf(c *result.Check) string {
-	return c.Demand() + textfmt.If(showsValues(c), ": expected %s, got %s", orDash(c.Expected), orDash(c.Actual))
-}
-
-// showsValues is true for an expected row, whose value the user has written, and where no message tells the values.
-// Those of other checks may be mere words, such as "one serial order" and "no".
-func showsValues(c *result.Check) bool { return c.Source == result.SourceExpected || c.Message == "" }
 
 // notPassed returns the checks that failed or are unknown.
 func notPassed(checks []result.Check) (list []*result.Check) {
@@ -356,7 +347,7 @@ func printRemarks(p *printer, v *result.SetVerdict) {
 			p.title("Remarks, which do not affect the verdict")
 			first = false
 		}
-		p.printf("%s\n", headOf(c))
+		p.printf("%s\n", c.Heading())
 		p.message(c.Message)
 	}
 }
@@ -440,7 +431,10 @@ func finalOutcomes(set *record.Set) map[outcome.Outcome]int {
 // summary.json.
 func nodesFailed(run *record.Run) string {
 	first, _, _ := strings.Cut(run.NodesFailed, "\n")
-	return strings.TrimSuffix(first, "; the end of its log:")
+	if introducesLines := strings.HasSuffix(first, ":"); introducesLines {
+		first, _, _ = strings.CutLast(first, "; ")
+	}
+	return first
 }
 
 // nodesOf returns the nodes of a set by cluster, in topology order.

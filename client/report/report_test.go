@@ -71,7 +71,7 @@ func sampleResult(t testing.TB) *record.Run {
 	if err != nil {
 		t.Fatal(err)
 	}
-	call := func(i, batch int, kind string, start, end int, o outcome.Outcome) record.Call {
+	call := func(i, batch int, kind record.CallKind, start, end int, o outcome.Outcome) record.Call {
 		return record.Call{Command: file.Sets[0].Commands[i], Batch: batch, Kind: kind, ClientID: 0xabc, Timestamp: uint64(i + 1),
 			Start: us(start), End: us(end), Reply: outcome.Reply{Outcome: o, Attempts: 1, Node: "n1"}}
 	}

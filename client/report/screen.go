@@ -163,7 +163,7 @@ func (s *Screen) Set(set *record.Set, v *result.SetVerdict) error {
 // reason prints below the line of a set why it has not passed. If a prompt follows, which is the place to look into it,
 // it prints the whole cause.
 func (s *Screen) reason(set *record.Set, v *result.SetVerdict) {
-	findings := Findings(v)
+	findings := result.Findings(v)
 	if len(findings) == 0 || set.EndedBy == record.ByUser {
 		return
 	}
@@ -255,13 +255,13 @@ func (s *Screen) Cause(v *result.SetVerdict) error {
 // cause prints the i-th mistake of a set, with the place where it shows. It returns the words on the further checks that
 // the mistake has failed, or "".
 func (p *printer) cause(v *result.SetVerdict, i int) (further string) {
-	list := findingsOfChecks(v)
+	list := result.FindingsOfChecks(v)
 	if i >= len(list) {
 		return ""
 	}
 	f := &list[i]
 	if len(v.Causes) == 0 && v.Verdict == result.Unknown {
-		p.text("", 0, 2, fmt.Sprintf("Set %d is unknown: %s", v.Set, Findings(v)[i].Evidence))
+		p.text("", 0, 2, fmt.Sprintf("Set %d is unknown: %s", v.Set, result.Findings(v)[i].Evidence))
 		return ""
 	}
 
@@ -269,19 +269,19 @@ func (p *printer) cause(v *result.SetVerdict, i int) (further string) {
 	if p.missedRows(v, i) {
 		return ""
 	}
-	p.text("  ", 2, 4, strings.Join(nonEmpty(p.place(f.Line), oneLine(testset.InWords(f.Command), maxName), f.Evidence), ": "))
+	p.text("  ", 2, 4, strings.Join(textfmt.NonEmpty(p.place(f.Line), oneLine(testset.InWords(f.Command), maxName), f.Evidence), ": "))
 	return f.Rest()
 }
 
-// heading prints the title of the i-th mistake of a set, if it has one. Below the first it prints the factsOfSet.
+// heading prints the title of the i-th mistake of a set, if it has one. Below the first it prints the facts of the set.
 func (p *printer) heading(v *result.SetVerdict, i int) {
-	list := findingsOfChecks(v)
+	list := result.FindingsOfChecks(v)
 	if i >= len(list) {
 		return
 	}
 
 	p.text("", 0, 2, fmt.Sprintf("Set %d: %s", v.Set, list[i].Title))
-	if facts := factsOfSet(v, &list[0]); i == 0 && len(facts) > 0 {
+	if facts := result.FactsOfSet(v); i == 0 && len(facts) > 0 {
 		p.text("  ", 2, 4, strings.Join(facts, "; "))
 	}
 }
@@ -299,7 +299,7 @@ func (p *printer) place(line int) string {
 
 // causes prints why a set did not pass: at most limit mistakes.
 func (p *printer) causes(set *record.Set, v *result.SetVerdict, limit int) {
-	all := len(Findings(v))
+	all := len(result.Findings(v))
 	for i := range min(all, limit) {
 		if further := p.cause(v, i); further != "" {
 			p.text("  ", 2, 4, further)
@@ -428,7 +428,7 @@ func PrintContinued(w io.Writer, before, after *record.Set) error {
 		p.text("", 0, 2, e.text)
 	}
 	for _, problem := range after.Problems {
-		p.text("", 0, 2, strings.TrimPrefix(problem.Text, "line 0: "))
+		p.text("", 0, 2, problem.Text)
 	}
 	return p.err
 }

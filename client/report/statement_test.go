@@ -100,7 +100,7 @@ func TestTheLast24LinesAreEnough(t *testing.T) {
 		if n := linesOnScreen(end, 80); n > 23 {
 			t.Errorf("%s: the end takes %d lines:\n%s", file, n, end)
 		}
-		for _, want := range []string{Findings(&rv.Sets[0])[0].Title, "Run this set again: run", "Report: report.html"} {
+		for _, want := range []string{result.Findings(&rv.Sets[0])[0].Title, "Run this set again: run", "Report: report.html"} {
 			if !strings.Contains(strings.Join(strings.Fields(end), " "), want) {
 				t.Errorf("%s: %q is missing in:\n%s", file, want, end)
 			}
@@ -129,7 +129,7 @@ func TestTheLastLinesQuoteAnException(t *testing.T) {
 	const exception = `n2 printed "AttributeError: rol"`
 	run, rv := runOfBugs(t, "server.vote-before-applied")
 	run.Sets[0].Problems = append(run.Sets[0].Problems, record.Problem{Logged: exception})
-	rv.Sets[0].Causes[0].Evidence = exception
+	rv.Sets[0].Causes[0].Evidence, rv.Sets[0].Causes[0].QuotesBank = exception, true
 
 	got := printed(t, func(w io.Writer) error {
 		repeat := func(*result.SetVerdict) string { return "run --node-cmd " + strings.Repeat("x", 600) }
@@ -161,21 +161,21 @@ func TestAnExceptionOfANodeComesFirst(t *testing.T) {
 	if lines := strings.Split(got, "\n"); lines[2] != "  "+exception {
 		t.Errorf("want %q below the title:\n%s", exception, got)
 	}
-	if evidence := Findings(&rv.Sets[1])[0].Evidence; !strings.Contains(evidence, exception) {
+	if evidence := result.Findings(&rv.Sets[1])[0].Evidence; !strings.Contains(evidence, exception) {
 		t.Errorf("the reports say %q", evidence)
 	}
 }
 
 // A mistake is told once, but not if a node has printed something else about it.
 func TestAnotherExceptionIsToldToo(t *testing.T) {
-	failed := func(set int, evidence string) result.SetVerdict {
-		cause := result.Cause{Name: "no-answer", Title: "no answer", Evidence: evidence}
+	failed := func(set int, logged, evidence string) result.SetVerdict {
+		cause := result.Cause{Name: "no-answer", Title: "no answer", Evidence: evidence, Logged: logged}
 		return result.SetVerdict{Set: set, Verdict: result.Fail, Causes: []result.Cause{cause}}
 	}
 	sets := []result.SetVerdict{
-		failed(1, "no answer from n1"),
-		failed(2, `n2 printed "KeyError"; no answer from n2`),
-		failed(3, `n3 printed "KeyError"; no answer from n3`),
+		failed(1, "", "no answer from n1"),
+		failed(2, "KeyError", `n2 printed "KeyError"; no answer from n2`),
+		failed(3, "KeyError", `n3 printed "KeyError"; no answer from n3`),
 	}
 
 	got := mistakesOf(sets, 0)

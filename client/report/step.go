@@ -27,7 +27,7 @@ const (
 // PrintNextSet prints the live nodes and the commands of a set that is about to run.
 func PrintNextSet(w io.Writer, set *plan.Set) error {
 	p := &printer{w: w}
-	p.text("", 0, 2, strings.Join(nonEmpty(fmt.Sprintf("Next is set %d", set.Number), oneLine(set.Title, maxMessage)), ": "))
+	p.text("", 0, 2, strings.Join(textfmt.NonEmpty(fmt.Sprintf("Next is set %d", set.Number), oneLine(set.Title, maxMessage)), ": "))
 
 	var live, down []string
 	for _, n := range set.Topology.Nodes() {
@@ -94,9 +94,9 @@ func stepRows(set *record.Set) (rows []stepRow) {
 	events := slices.Clone(set.Events)
 	for _, c := range faultCommands(set) {
 		row := stepRow{command: c}
-		prefix := c.Text + ": "
-		if at := slices.IndexFunc(events, func(e record.Event) bool { return e.Line == c.Line && strings.HasPrefix(e.Text, prefix) }); at >= 0 {
-			row.outcome = strings.TrimPrefix(events[at].Text, prefix)
+		isOwn := func(e record.Event) bool { return e.Line == c.Line && e.CommandKind() == c.Kind }
+		if at := slices.IndexFunc(events, isOwn); at >= 0 {
+			row.outcome = events[at].Effect(&c)
 			events = slices.Delete(events, at, at+1) // a line may have the same command twice
 		}
 		isSame := func(r stepRow) bool { return r.command.Line == c.Line && r.command.Column == c.Column }
@@ -141,5 +141,5 @@ func answerOf(c *record.Call) string {
 	if c.Outcome == outcome.Value {
 		answer = strconv.FormatInt(c.Value, 10)
 	}
-	return strings.Join(nonEmpty(answer, cmp.Or(noteOf(c), reasons[c.Outcome])), ", ")
+	return strings.Join(textfmt.NonEmpty(answer, cmp.Or(noteOf(c), reasons[c.Outcome])), ", ")
 }

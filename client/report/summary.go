@@ -229,7 +229,7 @@ type KindStats struct {
 }
 
 // kinds are the kinds of calls, in the order of the tables.
-var kinds = []string{"intra", "cross", "read", "move"}
+var kinds = []record.CallKind{record.IntraCall, record.CrossCall, record.ReadCall, record.MoveCall}
 
 // Summarize returns the summary of a run. verdicts[i] is the verdict of run.Sets[i].
 func Summarize(run *record.Run, verdicts []result.SetVerdict) *Summary {
@@ -334,7 +334,7 @@ func summarizeSet(r *record.Set, v *result.SetVerdict) Set {
 func list[T any](s []T) []T { return append([]T{}, s...) }
 
 func transactionOf(c *record.Call) Transaction {
-	t := Transaction{Line: c.Command.Line, Batch: c.Batch, Text: c.Command.Text, Kind: c.Kind, Outcome: c.Outcome,
+	t := Transaction{Line: c.Command.Line, Batch: c.Batch, Text: c.Command.Text, Kind: string(c.Kind), Outcome: c.Outcome,
 		LatencyUS: c.SinceDue().Microseconds(), Attempts: c.Attempts, Resolved: c.Resolved, Node: c.Node, Message: c.Message}
 	t.FirstRefusal = c.FirstRefusal
 	if c.Command.Kind != testset.Transfer {
@@ -397,7 +397,7 @@ func performanceAt(measured *speed.Speed) Performance {
 	for kind, t := range measured.ByKind {
 		p.Transactions += t.Calls
 		p.Committed += t.Committed
-		p.ByKind[kind] = KindStats{Transactions: t.Calls, Committed: t.Committed, Reads: t.Read, LatencyMicros: Latency(t.Latency())}
+		p.ByKind[string(kind)] = KindStats{Transactions: t.Calls, Committed: t.Committed, Reads: t.Read, LatencyMicros: Latency(t.Latency())}
 	}
 	return p
 }

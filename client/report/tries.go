@@ -90,7 +90,7 @@ func Tried(t *record.Try, and string) string {
 		text += fmt.Sprintf(" on a busy machine (%s times slower than when idle), and %s", number(t.Contention), and)
 	}
 	for i, x := range t.Found {
-		f := Finding{Title: x.Title, Line: x.Line, Command: x.Command, Evidence: x.Evidence}
+		f := result.Finding{Title: x.Title, Line: x.Line, Command: x.Command, Evidence: x.Evidence}
 		text += []string{": ", ". Also "}[min(i, 1)] + f.Title
 		if where := f.Where(); where != "" {
 			text += "; " + where

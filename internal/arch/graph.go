@@ -73,7 +73,8 @@ func checkImports(pkgs []*pkg) (findings []string) {
 			}
 		}
 		for _, dep := range p.Deps {
-			if matchesAny(notReached, dep) && inCore && !slices.Contains(p.Imports, dep) {
+			isForbidden := matchesAny(notReached, dep) || inCore && matchesAny(notReachedByCore, dep)
+			if isForbidden && !slices.Contains(p.Imports, dep) {
 				findings = append(findings, fmt.Sprintf("%s is pure and depends on %s", p.local(), dep))
 			}
 		}

@@ -44,8 +44,14 @@ var notImported = []string{
 	Module + "/proto/...",
 }
 
-// notReached are packages that the core does not depend on, even indirectly. (fmt already depends on os and sync.)
-var notReached = []string{"net/...", "google.golang.org/grpc/...", "github.com/cockroachdb/pebble/..."}
+// notReached are packages that no pure package depends on, even indirectly. (fmt already depends on os and sync.)
+var notReached = []string{
+	"os/exec", "os/signal", "google.golang.org/grpc/...", "github.com/cockroachdb/pebble/...",
+	Module + "/proto/...",
+}
+
+// notReachedByCore are those that the core does not depend on either. The reader of workbooks links them.
+var notReachedByCore = []string{"net/..."}
 
 // offline are packages that read files and recorded runs: they link no gRPC, not even indirectly.
 var offline = []string{"client/input/...", "client/record/...", "client/judge/...", "client/report/..."}

@@ -217,19 +217,19 @@ func (p *player) finish(tasks ...*task) {
 	p.pass(betweenCalls)
 }
 
-func (p *player) kindOf(c *testset.Command) string {
+func (p *player) kindOf(c *testset.Command) record.CallKind {
 	switch c.Kind {
 	case testset.Read:
-		return "read"
+		return record.ReadCall
 	case testset.Move:
-		return "move"
+		return record.MoveCall
 	}
 	from, _ := p.client.whereIs(c.From)
 	to, _ := p.client.whereIs(c.To)
 	if from.cluster != to.cluster {
-		return "cross"
+		return record.CrossCall
 	}
-	return "intra"
+	return record.IntraCall
 }
 
 func (p *player) faultCommand(c *testset.Command, at int) {

@@ -7,14 +7,14 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/bench"
 	"paxbank/client/bench/pace"
+	"paxbank/client/bench/workload"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
 )
 
-func newSet(t *testing.T, bank *topology.Topology, shares bench.Shares, size int) *pace.Set {
+func newSet(t *testing.T, bank *topology.Topology, shares workload.Shares, size int) *pace.Set {
 	t.Helper()
 	s, err := pace.NewSet(bank, shares.Drawer, size, 7)
 	if err != nil {
@@ -27,14 +27,14 @@ func TestEveryTransferShowsInTheBalances(t *testing.T) {
 	ten, _ := topology.Uniform(1, 5, 10, 10)
 	for name, c := range map[string]struct {
 		bank   *topology.Topology
-		shares bench.Shares
+		shares workload.Shares
 		size   int
 	}{
-		"skewed":            {topology.Default(), bench.Shares{Reads: 0.1, Cross: 0.2, Skew: 0.99}, 3000},
-		"hot":               {topology.Default(), bench.Shares{HotAccess: 1, HotItems: 0.01}, 500},
-		"one":               {topology.Default(), bench.Shares{Cross: 1}, 1},
-		"largest":           {topology.Default(), bench.Shares{}, pace.Capacity(topology.Default())},
-		"all of a tiny one": {ten, bench.Shares{}, pace.Capacity(ten)},
+		"skewed":            {topology.Default(), workload.Shares{Reads: 0.1, Cross: 0.2, Skew: 0.99}, 3000},
+		"hot":               {topology.Default(), workload.Shares{HotAccess: 1, HotItems: 0.01}, 500},
+		"one":               {topology.Default(), workload.Shares{Cross: 1}, 1},
+		"largest":           {topology.Default(), workload.Shares{}, pace.Capacity(topology.Default())},
+		"all of a tiny one": {ten, workload.Shares{}, pace.Capacity(ten)},
 	} {
 		s := newSet(t, c.bank, c.shares, c.size)
 		balances, sends, receives, done := maps.Clone(s.Start), map[int64]bool{}, map[int64]bool{}, 0
@@ -61,7 +61,7 @@ func TestEveryTransferShowsInTheBalances(t *testing.T) {
 
 func TestSetHasTheSharesOfItsWorkload(t *testing.T) {
 	bank := topology.Default()
-	s := newSet(t, bank, bench.Shares{Reads: 0.2, Cross: 0.3, Skew: 0.99}, 4000)
+	s := newSet(t, bank, workload.Shares{Reads: 0.2, Cross: 0.3, Skew: 0.99}, 4000)
 	cross, received := 0.0, map[int64]int{}
 	for _, c := range s.Commands {
 		from, _ := bank.Items.Cluster(c.From)
@@ -75,14 +75,14 @@ func TestSetHasTheSharesOfItsWorkload(t *testing.T) {
 	if math.Abs(reads-0.2) > 0.03 || math.Abs(cross/4000-0.3) > 0.03 || hottest < 100 {
 		t.Errorf("%.2f reads, %.2f cross-shard, %d transfers to the hottest item", reads, cross/4000, hottest)
 	}
-	if _, err := pace.NewSet(bank, bench.Shares{Reads: 1}.Drawer, 10, 1); err == nil {
+	if _, err := pace.NewSet(bank, workload.Shares{Reads: 1}.Drawer, 10, 1); err == nil {
 		t.Error("a set of reads was generated")
 	}
 }
 
 func TestEndOfASet(t *testing.T) {
 	const ms = time.Millisecond
-	s := newSet(t, topology.Default(), bench.Shares{}, 100)
+	s := newSet(t, topology.Default(), workload.Shares{}, 100)
 	type look struct {
 		asked, answered time.Duration
 		lacks           int64

@@ -79,9 +79,9 @@ func (m *measurement) latencies(t pace.Throughput) error {
 		given.Calls = append(given.Calls, call(o, o.Given))
 	}
 	m.Latency = map[string]speed.Latency{}
-	for _, kind := range []string{"", "intra", "cross"} {
+	for _, kind := range []record.CallKind{"", record.IntraCall, record.CrossCall} {
 		if l := speed.Latencies(&given, kind); l.Count > 0 {
-			m.Latency[kind] = l
+			m.Latency[string(kind)] = l
 		}
 	}
 	for _, o := range m.last.outcomes {
@@ -96,9 +96,9 @@ func (m *measurement) latencies(t pace.Throughput) error {
 }
 
 func call(o pace.Outcome, start time.Duration) (c record.Call) {
-	c.Kind, c.Outcome, c.Start, c.End = "intra", outcome.Committed, start, o.Printed
+	c.Kind, c.Outcome, c.Start, c.End = record.IntraCall, outcome.Committed, start, o.Printed
 	if o.Cross {
-		c.Kind = "cross"
+		c.Kind = record.CrossCall
 	}
 	return c
 }

@@ -28,10 +28,10 @@ func Row(number int, r pace.Run) string {
 }
 
 // Summary returns the figures in sentences, one on each line.
-func (r *Result) Summary() string {
+func Summary(r *pace.Result) string {
 	var b strings.Builder
 	if t := r.Throughput; r.Estimate != nil {
-		b.WriteString(r.roughly())
+		b.WriteString(roughly(r))
 	} else if t == nil {
 		fmt.Fprintf(&b, "Throughput: not measured: %s\n", escape.Text(r.NoThroughput))
 	} else {
@@ -67,7 +67,7 @@ func (r *Result) Summary() string {
 }
 
 // roughly returns the lines about an estimate.
-func (r *Result) roughly() string {
+func roughly(r *pace.Result) string {
 	e := r.Estimate
 	text := fmt.Sprintf("Throughput: %s committed transfers/s", rate(e.PerSecond))
 	switch {

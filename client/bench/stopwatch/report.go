@@ -7,12 +7,13 @@ import (
 	"strings"
 
 	"paxbank/client/bench"
+	"paxbank/client/bench/pace"
 	"paxbank/client/judge/result"
 	"paxbank/client/support/textfmt"
 )
 
 // ExitCode returns that of a measurement which has come to its end.
-func (r *Result) ExitCode() int {
+func ExitCode(r *pace.Result) int {
 	isUsable := r.Estimate != nil && !r.Estimate.AtLeast && r.Estimate.Mistakes == 0
 	switch {
 	case r.Failed():
@@ -24,7 +25,7 @@ func (r *Result) ExitCode() int {
 }
 
 // Report returns the content of report.md and junit.xml, for a command that ends with an exit code on a machine.
-func (r *Result) Report(exitCode int, machine string) *bench.Summary {
+func Report(r *pace.Result, exitCode int, machine string) *bench.Summary {
 	s := &bench.Summary{
 		Verdict: bench.VerdictOf(exitCode),
 		Method: []string{fmt.Sprintf("The bank had %s, and was started by %s. It ran on one machine (%s). The load had %s. "+
@@ -33,7 +34,7 @@ func (r *Result) Report(exitCode int, machine string) *bench.Summary {
 		Header: []string{">Run", "Set", ">Transfers", ">Committed", ">Time", "Verdict", "Remarks"},
 	}
 	// An indented line of the summary continues the one above it.
-	for figure := range strings.Lines(strings.ReplaceAll(r.Summary(), "\n  ", "; ")) {
+	for figure := range strings.Lines(strings.ReplaceAll(Summary(r), "\n  ", "; ")) {
 		s.Figures = append(s.Figures, strings.TrimSpace(figure)+".")
 	}
 
@@ -48,7 +49,7 @@ func (r *Result) Report(exitCode int, machine string) *bench.Summary {
 		}
 	}
 	if s.Verdict == bench.Unknown {
-		s.Reason = r.whyUnknown()
+		s.Reason = whyUnknown(r)
 		s.Problems = append(s.Problems, cmp.Or(r.NoThroughput, r.Stopped, unfinished))
 	}
 	return s
@@ -56,9 +57,9 @@ func (r *Result) Report(exitCode int, machine string) *bench.Summary {
 
 const unfinished = "the measurement has not come to its end"
 
-func (r *Result) whyUnknown() string {
+func whyUnknown(r *pace.Result) string {
 	switch {
-	case r.ExitCode() != result.ExitUnknown:
+	case ExitCode(r) != result.ExitUnknown:
 		return unfinished
 	case r.Estimate == nil:
 		return "the runs give no throughput"

@@ -14,8 +14,8 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/bench"
 	"paxbank/client/bench/pace"
+	"paxbank/client/bench/workload"
 	"paxbank/client/console/operator"
 	"paxbank/client/console/transcript"
 	"paxbank/client/console/trust"
@@ -23,7 +23,6 @@ import (
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/result"
-	"paxbank/client/record/speed"
 	"paxbank/client/support/load"
 	"paxbank/client/support/textfmt"
 )
@@ -36,7 +35,7 @@ type Options struct {
 	// Plan has that test set, and the rules of its course.
 	Plan      *plan.Plan
 	Semantics string // "" means that of the plan, then course
-	Shares    bench.Shares
+	Shares    workload.Shares
 	Seed      uint64
 	Pairs     int // as in pace.Plan
 	// Budget ends the measurement, if it is not 0.
@@ -51,47 +50,8 @@ type Options struct {
 	Ran func(number int, r pace.Run)
 }
 
-// Result is a measurement.
-type Result struct {
-	Setting setting.Description `json:"setting,omitzero"`
-	Shares  bench.Shares        `json:"workload"`
-	Runs    []pace.Run          `json:"runs"`
-	// Throughput is nil if there is none, and NoThroughput says why.
-	Throughput   *pace.Throughput `json:"throughput,omitempty"`
-	NoThroughput string           `json:"no_throughput,omitempty"`
-	// Estimate is the best that the runs say if there is no Throughput. Only BestEffort gives one.
-	Estimate *pace.Rough `json:"estimate,omitempty"`
-	// Stopped says what has ended the measurement before its plan did.
-	Stopped string `json:"stopped,omitempty"`
-	// Latency is in microseconds, by kind of transfer; "" is both kinds. It is that of the first set, from when the
-	// program got a transfer until it printed the commit. NoLatency says why there is none.
-	Latency   map[string]speed.Latency `json:"latency_us,omitempty"`
-	NoLatency string                   `json:"no_latency,omitempty"`
-	// Announced is the latency in a large set from the line that first names a transfer, if the program prints one.
-	Announced *speed.Latency `json:"announced_latency_us,omitempty"`
-	// Typed: the transfers were typed, each after the prompt.
-	Typed bool `json:"typed,omitzero"`
-	// SelfReported is what the program said of its speed after its largest set.
-	SelfReported string `json:"self_reported,omitempty"`
-}
-
-// Failed reports whether the judge found a mistake in a run.
-func (r *Result) Failed() bool {
-	return slices.ContainsFunc(r.Runs, func(run pace.Run) bool { return run.Verdict == result.Fail })
-}
-
-// Busy reports whether other programs have held up a run.
-func (r *Result) Busy() bool {
-	return slices.ContainsFunc(r.Runs, func(run pace.Run) bool { return run.HeldUp })
-}
-
-// Trials returns the runs that a later measurement need not repeat.
-func (r *Result) Trials() []pace.Run {
-	return slices.DeleteFunc(slices.Clone(r.Runs), func(run pace.Run) bool { return run.Step != pace.Trial || run.Verdict != result.Pass })
-}
-
 // SharesOf returns the workload with the shares of reads and of cross-shard transfers that a plan has.
-func SharesOf(p *plan.Plan) bench.Shares {
+func SharesOf(p *plan.Plan) workload.Shares {
 	var reads, transfers, cross float64
 	for _, set := range p.Sets {
 		for _, c := range set.Commands {
@@ -105,9 +65,9 @@ func SharesOf(p *plan.Plan) bench.Shares {
 		}
 	}
 	if transfers == 0 {
-		return bench.Shares{}
+		return workload.Shares{}
 	}
-	return bench.Shares{Reads: reads / (reads + transfers), Cross: cross / transfers}
+	return workload.Shares{Reads: reads / (reads + transfers), Cross: cross / transfers}
 }
 
 // Check says why the workload cannot be generated on the bank, or returns nil.
@@ -130,7 +90,7 @@ func unfit(c *transcript.Console) error {
 // measurement is the state of Measure.
 type measurement struct {
 	Options
-	Result
+	pace.Result
 	dialect     *transcript.Calibration
 	operator    *operator.Operator
 	watch       load.Watch
@@ -143,7 +103,7 @@ var errBudget = errors.New("the time budget")
 
 // Measure runs the program until its throughput is known, or cannot be. The error is a fault of this machine, or
 // that of the context.
-func Measure(ctx context.Context, o Options) (*Result, error) {
+func Measure(ctx context.Context, o Options) (*pace.Result, error) {
 	m, obstacle := newMeasurement(o)
 	runs := ctx
 	if o.Budget > 0 {
@@ -186,7 +146,7 @@ func newMeasurement(o Options) (m *measurement, obstacle error) {
 	if o.Session.Progress == nil {
 		o.Session.Progress = func(string) {}
 	}
-	m = &measurement{Options: o, Result: Result{Setting: o.Describe(), Shares: o.Shares, Typed: o.Session.Console.Type != nil}}
+	m = &measurement{Options: o, Result: pace.Result{Setting: o.Describe(), Shares: o.Shares, Typed: o.Session.Console.Type != nil}}
 	if obstacle = cmp.Or(unfit(o.Session.Console), o.Check()); obstacle != nil {
 		return m, obstacle
 	}

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/bench"
 	"paxbank/client/bench/pace"
+	"paxbank/client/bench/workload"
 	"paxbank/client/console/operator"
 	"paxbank/client/console/transcript"
 	"paxbank/client/input/plan"
@@ -53,7 +53,7 @@ func paced(t testing.TB, flags, fields string) Options {
 			Console: c, Topology: topology.Default(), Name: "sets.csv", Dir: filepath.Join(dir, "data"), Logs: dir,
 			Sandbox: &sandbox.Policy{Mode: sandbox.None, Work: t.TempDir()}, Progress: func(string) {},
 		},
-		Plan: &plan.Plan{File: &testset.File{}}, Shares: bench.Shares{Reads: 0.1, Cross: 0.2},
+		Plan: &plan.Plan{File: &testset.File{}}, Shares: workload.Shares{Reads: 0.1, Cross: 0.2},
 	}
 }
 
@@ -117,14 +117,14 @@ func TestDescriptionsThatAllowNoMeasurement(t *testing.T) {
 		o := paced(t, "", "")
 		change(o.Session.Console)
 		r, err := Measure(t.Context(), o)
-		if err != nil || r.Throughput != nil || r.Failed() || !strings.Contains(r.Summary(), want) {
+		if err != nil || r.Throughput != nil || r.Failed() || !strings.Contains(Summary(r), want) {
 			t.Errorf("got %+v (%v), want %q", r, err, want)
 		}
 	}
 }
 
 // interrupted measures a toy that commits 100 transfers a second, until its first run or, with -lose, its first mistake.
-func interrupted(t testing.TB, flags string) *Result {
+func interrupted(t testing.TB, flags string) *pace.Result {
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
 	o := paced(t, "-rate 100 "+flags, "")
@@ -153,8 +153,8 @@ func TestInterruptedMeasurementHasAnEstimate(t *testing.T) {
 			if *r.Estimate != *want || r.Estimate.Runs != len(r.Runs) {
 				t.Errorf("got %+v, want %+v from the runs %+v", r.Estimate, want, r.Runs)
 			}
-			if !strings.Contains(r.Summary(), words) {
-				t.Errorf("%q is not in:\n%s", words, r.Summary())
+			if !strings.Contains(Summary(r), words) {
+				t.Errorf("%q is not in:\n%s", words, Summary(r))
 			}
 		})
 	}
@@ -164,13 +164,13 @@ func TestBudgetEndsAMeasurement(t *testing.T) {
 	t.Parallel()
 	o := paced(t, "-before 1h", "")
 	o.Budget = 200 * time.Millisecond
-	if r, err := Measure(t.Context(), o); err != nil || !strings.Contains(r.Summary(), "the time budget of 200ms has ended") {
+	if r, err := Measure(t.Context(), o); err != nil || !strings.Contains(Summary(r), "the time budget of 200ms has ended") {
 		t.Errorf("got %+v, %v", r, err)
 	}
 }
 
 func TestAResultNamesItsSetting(t *testing.T) {
-	o := Options{Plan: &plan.Plan{Course: "labs/third.yaml"}, Shares: bench.Shares{Cross: .2}}
+	o := Options{Plan: &plan.Plan{Course: "labs/third.yaml"}, Shares: workload.Shares{Cross: .2}}
 	o.Session.Console, o.Session.Topology = &transcript.Console{Start: "./bank"}, topology.Default()
 	const want = "9 nodes in 3 clusters, 9000 items with a balance of 10; ./bank; course third.yaml; lenient rules; " +
 		"0 % reads, 20 % of the transfers across clusters"
@@ -180,7 +180,7 @@ func TestAResultNamesItsSetting(t *testing.T) {
 }
 
 func TestTheLoadNamesItsSkew(t *testing.T) {
-	for want, shares := range map[string]bench.Shares{
+	for want, shares := range map[string]workload.Shares{
 		", zipf 0.99":      {Skew: .99},
 		", hot items 57:7": {HotAccess: .57, HotItems: .07},
 	} {
@@ -221,7 +221,7 @@ func BenchmarkKnownRate(b *testing.B) {
 				}
 				off := 100 * (r.Throughput.PerSecond/c.rate - 1)
 				if b.ReportMetric(off, "%off"); math.Abs(off) > 10 {
-					b.Errorf("want %g a second:\n%s", c.rate, r.Summary())
+					b.Errorf("want %g a second:\n%s", c.rate, Summary(r))
 				}
 			}
 		})
@@ -236,7 +236,7 @@ func BenchmarkInterruptedRate(b *testing.B) {
 				r := interrupted(b, flags)
 				b.ReportMetric(r.Estimate.PerSecond, "transfers/s")
 				if r.Estimate.PerSecond > 110 && !testenv.Smallest() {
-					b.Errorf("want at most 100 a second:\n%s", r.Summary())
+					b.Errorf("want at most 100 a second:\n%s", Summary(r))
 				}
 			}
 		})

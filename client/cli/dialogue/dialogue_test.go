@@ -138,7 +138,7 @@ func TestAWrongCommandGetsAHint(t *testing.T) {
 }
 
 func TestFindCall(t *testing.T) {
-	call := func(line int, text, kind string) record.Call {
+	call := func(line int, text string, kind record.CallKind) record.Call {
 		return record.Call{Command: testset.Command{Line: line, Text: text}, Kind: kind}
 	}
 	set := &record.Set{Calls: []record.Call{

@@ -35,7 +35,7 @@ func samplesOf(set *record.Set) samples {
 	if len(t.Clusters) > 1 {
 		s.otherCluster = t.Clusters[(home+1)%len(t.Clusters)].ID
 	}
-	if i := slices.IndexFunc(set.Calls, func(c record.Call) bool { return c.Kind == "cross" && c.Command.Line > 0 }); i >= 0 {
+	if i := slices.IndexFunc(set.Calls, func(c record.Call) bool { return c.Kind == record.CrossCall && c.Command.Line > 0 }); i >= 0 {
 		s.crossShardLine = set.Calls[i].Command.Line
 	}
 	s.offersOptionals = slices.ContainsFunc(set.Nodes, func(n record.Node) bool { return n.Reachable && n.LogErr == "" })

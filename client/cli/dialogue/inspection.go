@@ -272,7 +272,7 @@ func findCall(set *record.Set, arg string) (*record.Call, error) {
 }
 
 func transferOnly(c *record.Call) (*record.Call, error) {
-	if c.Kind == "read" {
+	if c.Kind == record.ReadCall {
 		return nil, fmt.Errorf("line %d: %s is a read, which takes no locks", c.Command.Line, c.Command.Text)
 	}
 	return c, nil

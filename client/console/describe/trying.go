@@ -382,7 +382,7 @@ func (s *Sitting) keepLogsOf(err error) {
 func (s *Sitting) explainStart(ctx context.Context, o operator.Options, err error) error {
 	_, again := s.tryOut(ctx, o)
 	f, failedAgain := errors.AsType[*Failure](again)
-	if !failedAgain || f.NoServers || strings.Contains(err.Error(), "pip install") { // that names all missing packages
+	if !failedAgain || f.NoServers || operator.NamesMissingPackages(err) {
 		return err
 	}
 	return f

@@ -59,6 +59,12 @@ func (e *modulesError) Error() string {
 		e.error, list, list)
 }
 
+// NamesMissingPackages reports whether an error lists the Python packages that a project lacks.
+func NamesMissingPackages(err error) bool {
+	_, names := errors.AsType[*modulesError](err)
+	return names
+}
+
 // withMissingModules adds all missing modules to the error of a program that has ended over one. Python names
 // only the first, and the user would need a start for each.
 func withMissingModules(ctx context.Context, p *processes, err error) error {

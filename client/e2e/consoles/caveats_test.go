@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/report"
+	"paxbank/client/judge/result"
 )
 
 // Without a prompt, an answer seems complete at its first line, and only a later one shows the stale replica.
@@ -34,7 +34,7 @@ func TestEveryUnnamedReplicaIsAwaited(t *testing.T) {
 
 	const description = "start: BANK\ntype: {transfer: 'pay {from} {to} {amount}'}\nask: ['{item}']\nreplicas: one\n"
 	res := p.expect(description+"deadline: 10s", "pass fail")
-	if told := fmt.Sprint(report.Findings(&res.Verdicts[1])); !strings.Contains(told, "the console names no nodes") {
+	if told := fmt.Sprint(result.Findings(&res.Verdicts[1])); !strings.Contains(told, "the console names no nodes") {
 		t.Errorf("set 2: %s", told)
 	}
 }
@@ -53,7 +53,7 @@ func TestAWaitThatHasRunOutIsReported(t *testing.T) {
 
 	res := p.expect(tellerConsole+"deadline: 10s", "fail fail")
 	for i, want := range []bool{false, true} {
-		told := fmt.Sprint(report.Findings(&res.Verdicts[i]))
+		told := fmt.Sprint(result.Findings(&res.Verdicts[i]))
 		if strings.Contains(told, "the wait for pending transfers ran out after 10s (`deadline`") != want {
 			t.Errorf("set %d: %s", i+1, told)
 		}

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/report"
+	"paxbank/client/judge/result"
 )
 
 const pythonTrace = "Traceback (most recent call last):\n  File \"bank.py\", line 12, in serve\nKeyError: 7\n"
@@ -24,7 +24,7 @@ func TestExceptionExplainsOnlySetsThatDoNotPass(t *testing.T) {
 
 		res := p.expect("start: BANK {testset}\nprompt: 'bank> '\nnext: go\nask: ['show {item}']\ndeadline: 4s\n", verdicts)
 		for i := range res.Verdicts {
-			told := fmt.Sprint(report.Findings(&res.Verdicts[i]))
+			told := fmt.Sprint(result.Findings(&res.Verdicts[i]))
 			if strings.Contains(told, named) != (bug != "" && i == 1) {
 				t.Errorf("bug %q, set %d: %s", bug, i+1, told)
 			}
@@ -48,7 +48,7 @@ func TestHangingClientHidesNoCrash(t *testing.T) {
 	})
 	description := "servers: {start: BANK server, prompt: 'node> '}\nstart: BANK client\nprompt: 'bank> '\nask: ['@{node} db']\ndeadline: 4s\n"
 	res := p.expect(description, "fail", "n1 crashed")
-	if told := fmt.Sprint(report.Findings(&res.Verdicts[0])); !strings.Contains(told, "KeyError: 7 (at bank.py:12)") {
+	if told := fmt.Sprint(result.Findings(&res.Verdicts[0])); !strings.Contains(told, "KeyError: 7 (at bank.py:12)") {
 		t.Error(told)
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/report"
+	"paxbank/client/judge/result"
 )
 
 func TestTypedAnswersAreShownForSetsThatDoNotPass(t *testing.T) {
@@ -22,7 +22,7 @@ func TestTypedAnswersAreShownForSetsThatDoNotPass(t *testing.T) {
 	p := newVirtualProject(t, sets, newTeller(usualForm, asksAndLoses))
 
 	res := p.expect(tellerConsole+"answers: {'Sure\\?': y}\ndeadline: 10s", "pass fail")
-	if told := fmt.Sprint(report.Findings(&res.Verdicts[1])); !strings.Contains(told, `paxbank typed "y" at "Sure?"`) {
+	if told := fmt.Sprint(result.Findings(&res.Verdicts[1])); !strings.Contains(told, `paxbank typed "y" at "Sure?"`) {
 		t.Errorf("set 2: %s", told)
 	}
 	if told := res.Verdicts[0].Replies; told != "" {

@@ -97,7 +97,7 @@ func sectionModel(r *score.SectionResult, s *suite.Suite, sec *suite.Section, di
 	m := sectionOutline(r, sec)
 	m.Note = r.Note
 	if r.Status == score.Open && m.Note == "" {
-		m.Note = report.NotRun
+		m.Note, m.NotReached = report.NotRun, true
 	}
 	var output []string
 	for _, t := range lostFirst(r.Thresholds) {
@@ -142,7 +142,7 @@ type setDetails struct {
 func (d *setDetails) of(set *reportedSet) report.GradedSet {
 	m, ran := set.outline, set.result
 	if ran == nil {
-		m.Findings = []report.Finding{{Title: set.score.Note}}
+		m.Findings = []result.Finding{{Title: set.score.Note}}
 		return m
 	}
 	m.Findings, m.Checks, m.Earlier, m.NotJudged = ran.Causes, slices.Clone(ran.Checks), ran.Earlier, ran.NotJudged
@@ -161,15 +161,15 @@ func (d *setDetails) of(set *reportedSet) report.GradedSet {
 }
 
 // withReason returns the findings of a set. Unless its reason is the program's, an unknown set has no mistake to name.
-func withReason(findings []report.Finding, set *score.SetScore) []report.Finding {
+func withReason(findings []result.Finding, set *score.SetScore) []result.Finding {
 	if set.Reason == "" || set.Party == score.OfProgram {
 		return findings
 	}
 	title := "Not judged: " + set.Reason.Cause() + ". " + set.Reason.Whose()
 	if set.Verdict == result.Fail {
-		return append(findings, report.Finding{Title: title})
+		return append(findings, result.Finding{Title: title})
 	}
-	return []report.Finding{{Title: title, Evidence: set.Note}}
+	return []result.Finding{{Title: title, Evidence: set.Note}}
 }
 
 func (d *setDetails) addRecord(m *report.GradedSet, set *reportedSet) {

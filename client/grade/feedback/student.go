@@ -82,7 +82,7 @@ func hiddenSection(r *score.SectionResult, sec *suite.Section) report.Section {
 	case r.Status == score.Failed: // before any test set came near the submission
 		m.Note = r.Note
 	case r.Status == score.Open:
-		m.Note = report.NotRun
+		m.Note, m.NotReached = report.NotRun, true
 	}
 	output := []string{"The commands of this section are not shown."}
 	for _, t := range lostFirst(r.Thresholds) {
@@ -130,9 +130,9 @@ func hiddenEnd(run *score.SectionRun) string {
 // hiddenSet returns the verdict of a set, with the kinds of its mistakes.
 func hiddenSet(set *reportedSet) report.GradedSet {
 	m := set.outline
-	m.Findings = []report.Finding{}
+	m.Findings = []result.Finding{}
 	if set.result == nil {
-		m.Findings = append(m.Findings, report.Finding{Title: score.NotRun})
+		m.Findings = append(m.Findings, result.Finding{Title: score.NotRun})
 		return m
 	}
 	for _, gap := range set.result.NotJudged {
@@ -147,11 +147,11 @@ func hiddenSet(set *reportedSet) report.GradedSet {
 	}
 	for _, f := range set.result.Causes {
 		if f.Name != "" { // the title of a known mistake is fixed
-			m.Findings = append(m.Findings, report.Finding{Name: f.Name, Title: f.Title, More: f.More})
+			m.Findings = append(m.Findings, result.Finding{Name: f.Name, Title: f.Title, More: f.More})
 		}
 	}
 	if kinds := failedKinds(set.result); len(m.Findings) == 0 && m.Verdict != result.Pass && kinds != nil {
-		m.Findings = append(m.Findings, report.Finding{Title: "checks that did not pass: " + strings.Join(kinds, "; ")})
+		m.Findings = append(m.Findings, result.Finding{Title: "checks that did not pass: " + strings.Join(kinds, "; ")})
 	}
 	scored := cmp.Or(set.score, &score.SetScore{})
 	m.Findings = withReason(m.Findings, &score.SetScore{Verdict: scored.Verdict, Reason: scored.Reason, Party: scored.Party}) // without its note

@@ -137,7 +137,7 @@ func Note(g *score.Grade) string {
 		marks[0] += ": name the submission to grade it again"
 	}
 	if next := Unreplaced(g); next != nil {
-		why := cmp.Or(strings.TrimPrefix(textfmt.OneLine(next.Note), "not graded: "), "the last grading did not finish")
+		why := cmp.Or(textfmt.OneLine(next.WhyOpen()), "the last grading did not finish")
 		marks = append(marks, "this is the earlier result, because "+why)
 	}
 	if reason := g.WouldWait(); reason != "" {

@@ -13,7 +13,6 @@ import (
 	"paxbank/client/judge/gap"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/report"
 )
 
 // Schema is the version of grade.json. Fields may be added within a version; a change of
@@ -295,7 +294,7 @@ type SetRun struct {
 	// FromOtherAttempt: the set did not pass in another attempt of a run that was disturbed. The run's files do not show it.
 	FromOtherAttempt bool `json:"carried,omitempty"`
 	// Causes are the mistakes, the most important first.
-	Causes []report.Finding `json:"causes,omitempty"`
+	Causes []result.Finding `json:"causes,omitempty"`
 	// NotJudged is what the verdict does not cover.
 	NotJudged []gap.Gap `json:"not_judged,omitempty"`
 	// Earlier are the tries that do not count, within this attempt of the run.

@@ -6,7 +6,6 @@ import (
 
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/report"
 	"paxbank/client/support/textfmt"
 )
 
@@ -28,7 +27,7 @@ func SetRunOf(set *record.Set, v *result.SetVerdict) *SetRun {
 	}
 
 	r.addEarlier(set.Earlier)
-	r.addCauses(report.Findings(v))
+	r.addCauses(result.Findings(v))
 	return r
 }
 
@@ -54,7 +53,7 @@ func (r *SetRun) addEarlier(tries []record.Try) {
 	}
 }
 
-func (r *SetRun) addCauses(findings []report.Finding) {
+func (r *SetRun) addCauses(findings []result.Finding) {
 	for _, f := range findings[:min(len(findings), maxCauses)] {
 		f.Title, f.Command = textfmt.OneLine(f.Title), textfmt.OneLine(f.Command)
 		f.Evidence, f.Rule = textfmt.OneLine(f.Evidence), textfmt.OneLine(f.Rule)
@@ -72,8 +71,8 @@ func (r *SectionRun) CountUnanswered() {
 		if set.Unanswered == "" || set.Verdict != result.Unknown || !r.descriptionWorks() {
 			continue
 		}
-		cause := report.Finding{Name: "no-answer", Title: "the program did not answer", Evidence: set.Unanswered}
-		set.Verdict, set.Reason, set.Causes = result.Fail, "", []report.Finding{cause}
+		cause := result.Finding{Name: "no-answer", Title: "the program did not answer", Evidence: set.Unanswered}
+		set.Verdict, set.Reason, set.Causes = result.Fail, "", []result.Finding{cause}
 		set.Note = cause.Title + ": " + cause.Evidence
 	}
 }
@@ -145,7 +144,7 @@ func safeLines(text string) string {
 }
 
 // explain returns a mistake as a note: what is wrong, and where.
-func explain(f *report.Finding) string {
+func explain(f *result.Finding) string {
 	switch {
 	case f.Name != "" && f.Place() != "":
 		return f.Title + " (" + f.Place() + ")"

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"paxbank/client/bench/stopwatch"
+	"paxbank/client/bench/pace"
 	"paxbank/client/input/condition"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
@@ -83,7 +83,7 @@ type Measured struct {
 	Throughput float64                  `json:"throughput_tps"`
 	Latency    map[string]speed.Latency `json:"latency_us"`
 	// Console is the measurement that these come from, if the submission ran by its console.
-	Console *stopwatch.Result `json:"console,omitempty"`
+	Console *pace.Result `json:"console,omitempty"`
 	// Undelayed says why there are no figures, if a set lacked the delay that its course asks for.
 	Undelayed string `json:"undelayed,omitzero"`
 	// Rates and WithoutFault are those of speed.Figures.

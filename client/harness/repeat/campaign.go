@@ -133,7 +133,7 @@ func (k *Campaign) add(res *harness.Result, repeat func(v *result.SetVerdict) []
 
 // firstMistake returns what a single run would say first about a set that did not pass.
 func firstMistake(v *result.SetVerdict) string {
-	found := report.Findings(v)
+	found := result.Findings(v)
 	if len(found) == 0 {
 		return "no reason is known"
 	}

@@ -18,9 +18,6 @@ import (
 	"paxbank/client/input/testset"
 )
 
-// LeftOut ends the text of an event whose command was not executed, because the set had given up its faults before.
-const LeftOut = "left out"
-
 // Effect is a set of things that a command does.
 type Effect uint16
 

@@ -224,9 +224,9 @@ func (e *Expectation) parseTarget(s string) string {
 		switch targets := condition.TargetsOf(e.Check); {
 		case s == "" || slices.Contains(targets, s):
 		case targets == nil:
-			return fmt.Sprintf("%s has no target, got %q (leave the cell empty)", e.Check, s)
+			return fmt.Sprintf("%s has no target, got %q (leave it out)", e.Check, s)
 		default:
-			return fmt.Sprintf("%q is not a kind of command for %s (leave the cell empty, or write %s)", s, e.Check, strings.Join(targets, ", "))
+			return fmt.Sprintf("%q is not a kind of command for %s (leave it out, or write %s)", s, e.Check, strings.Join(targets, ", "))
 		}
 	}
 	return ""

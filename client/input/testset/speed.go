@@ -22,7 +22,7 @@ func (e *Expectation) ParseSpeed(text string) error {
 	}
 	*e = Expectation{AllSets: true, Check: strings.ToLower(m[1]), Expected: m[3]}
 	if why := e.parseTarget(m[2]); why != "" {
-		return errors.New(strings.Replace(why, "leave the cell empty", "leave it out", 1))
+		return errors.New(why)
 	}
 	if err := e.parseConditions(); err != nil {
 		return err

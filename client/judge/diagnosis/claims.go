@@ -64,7 +64,7 @@ func claimSentAgain(e *evidence, call int) string {
 // then have aborted a first attempt, and have committed a second.
 func claimMayHaveAbortedFirst(e *evidence, call int) string {
 	c := e.call(call)
-	return textfmt.If(c.Kind == crossShard && e.index.FaultDuring(c.Start, c.End),
+	return textfmt.If(c.Kind == record.CrossCall && e.index.FaultDuring(c.Start, c.End),
 		"a first attempt may have been aborted")
 }
 

@@ -66,7 +66,7 @@ func claimAnsweredEarly(e *evidence, c *record.Call) string {
 	}
 
 	// The node was not isolated while it answered, but there are other signs that it had lost its majority.
-	killedWhileIsolated := c.Kind == crossShard && e.index.KilledWhileIsolated(c.Command.From, c) == c.Node
+	killedWhileIsolated := c.Kind == record.CrossCall && e.index.KilledWhileIsolated(c.Command.From, c) == c.Node
 	if killedWhileIsolated || otherNodeCommittedMeanwhile(e, c) {
 		return claimMissedByNextLeader(e, c)
 	}
@@ -109,14 +109,14 @@ func claimOnlyCoordinatorCommitted(e *evidence, c *record.Call) string {
 
 // claimCoordinatorAborted holds for a transfer between clusters if no log of the sender's cluster has its commit.
 func claimCoordinatorAborted(e *evidence, c *record.Call) string {
-	aborted := c.Kind == crossShard && !e.logShowsCommit(c, c.Command.From)
+	aborted := c.Kind == record.CrossCall && !e.logShowsCommit(c, c.Command.From)
 	return textfmt.If(aborted, "item %d ends without the debit", c.Command.From)
 }
 
 // claimParticipantLoggedNoCommit holds for a transfer between clusters if no log of the receiver's cluster has its
 // commit.
 func claimParticipantLoggedNoCommit(e *evidence, c *record.Call) string {
-	notLogged := c.Kind == crossShard && !e.logShowsCommit(c, c.Command.To)
+	notLogged := c.Kind == record.CrossCall && !e.logShowsCommit(c, c.Command.To)
 	return textfmt.If(notLogged, "the participant has not reported a commit")
 }
 

@@ -54,7 +54,7 @@ func describeGuess(f failure, g *guess, check *finding.Finding) result.Cause {
 		cause.Command = j.Console.Commands[transfer].Text
 		if g.nodes == nil {
 			if said, printed := quoteOfTransfer(j.Console, transfer); printed {
-				cause.Evidence = textfmt.Excerpt(seen) + said
+				cause.Evidence, cause.QuotesBank = textfmt.Excerpt(seen)+said, true
 			}
 			cause.Evidence += noteOnOutdatedContacts(j.Console, transfer)
 		}

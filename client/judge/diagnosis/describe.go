@@ -47,6 +47,11 @@ func (d *describer) describe(expl *explanation, checks []int) result.Cause {
 	}
 	cause.Nodes = expl.nodes
 	cause.Items = expl.items
+	for _, i := range expl.problems {
+		cause.Logged = cmp.Or(e.set.Problems[i].LoggedError(), cause.Logged)
+	}
+	quotesAnswer := shown.call != noCall && e.call(shown.call).Message != ""
+	cause.QuotesBank = cause.Logged != "" || quotesAnswer
 	addSuspects(&cause, expl.suspects)
 
 	pointAtLine(e, &cause, expl.line)

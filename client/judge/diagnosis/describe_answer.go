@@ -60,9 +60,9 @@ func (d *describer) whyWrong(expl *explanation, call int) string {
 	switch {
 	case c.Errored && c.Outcome != outcome.Committed: // the bank's own words come first
 		return "error from " + textfmt.Excerpt(c.Message)
-	case c.Kind == "move" && c.Message != "" && c.Outcome.Definite():
+	case c.Kind == record.MoveCall && c.Message != "" && c.Outcome.Definite():
 		return fmt.Sprintf("%s, with the message %q", answerInWords(c), textfmt.Excerpt(c.Message))
-	case c.Kind == "move" && c.Message != "":
+	case c.Kind == record.MoveCall && c.Message != "":
 		return answerInWords(c) + ": " + textfmt.Excerpt(c.Message)
 	case c.Outcome == outcome.Value:
 		return d.whyValueIsWrong(call)
@@ -194,13 +194,13 @@ const lateAbort = 200 * time.Millisecond
 // Otherwise it returns "".
 func noteOnLateAbort(e *evidence, call int) string {
 	c := e.call(call)
-	if c.Kind != "cross" || c.Outcome != outcome.Aborted || c.Latency() < lateAbort {
+	if c.Kind != record.CrossCall || c.Outcome != outcome.Aborted || c.Latency() < lateAbort {
 		return ""
 	}
 
 	underWay := len(e.callsWhere(func(other int) bool {
 		o := e.call(other)
-		return o.Kind != "read" && o.Start < c.End && c.Start < o.End
+		return o.Kind != record.ReadCall && o.Start < c.End && c.Start < o.End
 	}))
 	note := fmt.Sprintf("; the abort came after %.1f s, with %s under way", c.Latency().Seconds(), textfmt.Count(underWay, "transfer"))
 	if underWay == 1 {

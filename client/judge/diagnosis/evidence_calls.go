@@ -15,9 +15,6 @@ import (
 // A call is a transfer, a read or a move with its answer, and is given by its position in the record. A batch is the
 // calls between two fault commands, during which the same nodes are live.
 
-// crossShard is the Kind of a call that is a transfer between two clusters.
-const crossShard = "cross"
-
 // call returns the call at a position of the record.
 func (e *evidence) call(i int) *record.Call { return &e.set.Calls[i] }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/record"
 	"paxbank/internal/trace"
 )
 
@@ -60,7 +61,7 @@ func nodesCalledFor(e *evidence, events []trace.Event, call, coordinator, partic
 //   - Another set of the run has refuted the mistake.
 func mayAskOnlyFirstNode(e *evidence, unexecuted []int, cluster int) bool {
 	failedTooEarly := slices.ContainsFunc(unexecuted, func(call int) bool {
-		goesIntoCluster := e.call(call).Kind == crossShard && e.receiverCluster(call) == cluster
+		goesIntoCluster := e.call(call).Kind == record.CrossCall && e.receiverCluster(call) == cluster
 		return goesIntoCluster && !e.timeline.FailedBy(e.firstNodeOf(cluster), e.index.BatchOfCall(call))
 	})
 	foundOtherNode := e.callsWhere(func(call int) bool { return committedWithoutFirstNode(e, call) }) != nil
@@ -73,6 +74,6 @@ func mayAskOnlyFirstNode(e *evidence, unexecuted []int, cluster int) bool {
 // node of the receiver's cluster was down. Its coordinator has then found another node.
 func committedWithoutFirstNode(e *evidence, call int) bool {
 	c := e.call(call)
-	return c.Kind == crossShard && c.Outcome == outcome.Committed &&
+	return c.Kind == record.CrossCall && c.Outcome == outcome.Committed &&
 		!e.wasLive(e.firstNodeOf(e.receiverCluster(call)), call)
 }

@@ -158,7 +158,7 @@ func transferAt(e *evidence, call int) witness.Transfer {
 // assumed so far. It leaves out the transfers that are blamed already, and the ones that came too late to affect diff.
 func flipTerms(e *evidence, known *theory, diff discrepancy) (terms []term) {
 	for i := range diff.callCount {
-		if c := e.call(i); c.Kind == "read" || c.Outcome.Definite() || known.errorsOfCall[i] != nil {
+		if c := e.call(i); c.Kind == record.ReadCall || c.Outcome.Definite() || known.errorsOfCall[i] != nil {
 			continue
 		}
 
@@ -186,7 +186,7 @@ func mayNeedNoMistake(e *evidence, known *theory, diff discrepancy) bool {
 // mayFollowPattern reports whether a call can have gone wrong by a pattern. Each pattern is either about committed
 // transfers or about failed ones, so this depends on how the call can have ended.
 func mayFollowPattern(e *evidence, p *pattern, c *record.Call) bool {
-	if c.Kind == "read" || c.Outcome.Definite() {
+	if c.Kind == record.ReadCall || c.Outcome.Definite() {
 		return p.matchesAnswer(c)
 	}
 	if p.isOppositeOutcome() { // without an answer, either outcome is right

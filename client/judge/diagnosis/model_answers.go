@@ -7,6 +7,7 @@ import (
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/indexed"
 	"paxbank/client/judge/oracle"
+	"paxbank/client/record"
 )
 
 // This file says which answers a right bank may give, if it has the balances of the model. The model replays a set with
@@ -63,7 +64,7 @@ func (m *model) allows(call int, given answer) bool {
 // allowsRefusal reports whether a right bank may refuse a transfer or move with the given answer. Besides the exact
 // refusal, such as "unavailable", a bank may give one that names no reason, such as "failed". It is false for a read.
 func (m *model) allowsRefusal(call int, given answer) bool {
-	if m.evidence.call(call).Kind == "read" {
+	if m.evidence.call(call).Kind == record.ReadCall {
 		return false
 	}
 	right := m.rightAnswer(call)

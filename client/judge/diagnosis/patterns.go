@@ -74,8 +74,8 @@ var (
 // answer "committed", and a pattern of failed transfers needs any other definite answer. Reads and transfers from an
 // item to itself never match.
 func (p *pattern) matchesAnswer(c *record.Call) bool {
-	isTransfer := c.Kind != "read" && c.Command.From != c.Command.To
-	mayHaveBeenPrepared := c.Kind == crossShard && c.Outcome != outcome.InsufficientFunds
+	isTransfer := c.Kind != record.ReadCall && c.Command.From != c.Command.To
+	mayHaveBeenPrepared := c.Kind == record.CrossCall && c.Outcome != outcome.InsufficientFunds
 	if p.ofUndo && !mayHaveBeenPrepared {
 		return false
 	}

@@ -151,7 +151,7 @@ func (r *Run) hasCommit(position int, blamed *record.Call, disproves func(commit
 
 	passed := r.verdicts[position].Verdict == result.Pass
 	for call, c := range r.sets[position].Calls {
-		if c.Outcome == outcome.Committed && c.Kind != "move" && disproves(commit{m, call, passed}, blamed) {
+		if c.Outcome == outcome.Committed && c.Kind != record.MoveCall && disproves(commit{m, call, passed}, blamed) {
 			return true
 		}
 	}

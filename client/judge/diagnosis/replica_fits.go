@@ -84,7 +84,7 @@ func mistakeOfReplicaFits(e *evidence, n *record.Node, fits []fit) *mistake {
 	}
 
 	crossShardCommits := lists.Filtered(e.transfersOfAny(e.namedItems[e.clusterOf(n.ID)]), func(call int) bool {
-		return e.call(call).Kind == crossShard && e.call(call).Outcome == outcome.Committed
+		return e.call(call).Kind == record.CrossCall && e.call(call).Outcome == outcome.Committed
 	})
 	lacksAllCrossShard := len(fits) == 1 && slices.Equal(fits[0].calls, crossShardCommits)
 	if lacksAllCrossShard && !hasStartBalances(e, n) { // with its start balances, it may lack transfers of any kind

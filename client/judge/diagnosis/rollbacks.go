@@ -27,7 +27,7 @@ func mayBeRolledBack(e *evidence, off amountByItem) bool {
 // aborted transfer between clusters that names it. The abort may then have restored an outdated balance.
 func mayBeUndoneByAbort(e *evidence, item, off int64) bool {
 	return slices.ContainsFunc(e.set.Calls, func(c record.Call) bool {
-		if c.Kind != crossShard || !c.Outcome.GivenUp() || !indexed.NamesItem(&c.Command, item) {
+		if c.Kind != record.CrossCall || !c.Outcome.GivenUp() || !indexed.NamesItem(&c.Command, item) {
 			return false
 		}
 		return lacksLatestCommits(e, item, off, c.Start) || lacksLatestCommits(e, item, off, c.End)

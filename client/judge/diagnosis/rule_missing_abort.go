@@ -64,7 +64,7 @@ func findMissingAborts(e *evidence, _ *theory) (found []explanation) {
 // If that line has no transfer between clusters, the copy says that the transfer is from an earlier set.
 func withUndecidedTransfer(e *evidence, expl explanation, line int) explanation {
 	call := slices.IndexFunc(e.set.Calls, func(c record.Call) bool {
-		return c.Command.Line == line && c.Kind == crossShard
+		return c.Command.Line == line && c.Kind == record.CrossCall
 	})
 	if call < 0 {
 		expl.text = "a transfer of an earlier set is still undecided"

@@ -167,7 +167,7 @@ func mayBeLeftLocked(e *evidence, item int64, refused *record.Call) bool {
 			return slices.ContainsFunc(n.LockTable, func(l record.Lock) bool { return l.Item == item && !beganLater(l) })
 		}
 		return isUnreadableUnlikeOthers(e, item, cluster) || slices.ContainsFunc(e.set.Calls, func(c record.Call) bool {
-			return c.Kind == crossShard && indexed.NamesItem(&c.Command, item) && c.Start <= refused.End
+			return c.Kind == record.CrossCall && indexed.NamesItem(&c.Command, item) && c.Start <= refused.End
 		})
 	})
 }
@@ -196,11 +196,11 @@ func wasLeftLocked(e *evidence, item int64) bool {
 func (f *obstacleFinder) guessObstacle(call int) *mistake {
 	e := f.evidence
 	c := e.call(call)
-	transferFailed := c.Outcome == outcome.Failed && c.Kind != "read"
+	transferFailed := c.Outcome == outcome.Failed && c.Kind != record.ReadCall
 	switch {
 	case c.Disturbed: // the runner could not tell whether the bank was stuck or the machine was slow
 		return lateLeader
-	case c.Kind == crossShard && mayAskOnlyFirstNode(e, f.unexecuted, e.receiverCluster(call)):
+	case c.Kind == record.CrossCall && mayAskOnlyFirstNode(e, f.unexecuted, e.receiverCluster(call)):
 		if hasTrace := len(e.set.Trace) > 0; hasTrace && !f.traceShowsFirstNode { // the trace would show that bug
 			return abortedWithoutReason
 		}

@@ -5,6 +5,7 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
+	"paxbank/client/record"
 	"paxbank/client/support/lists"
 )
 
@@ -84,7 +85,7 @@ func mistakeOfAnswer(e *evidence, known *theory, classifier *readClassifier, cal
 	c := e.call(call)
 	conditions := e.preconditionsOf(call)
 	shouldSucceed := known.replay.rightAnswer(call).outcome.Succeeded()
-	if c.Kind == "move" && shouldSucceed {
+	if c.Kind == record.MoveCall && shouldSucceed {
 		return mistakeOfRefusedMove(e, call)
 	}
 

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"paxbank/client/record"
 	"paxbank/client/support/lists"
 )
 
@@ -25,7 +26,7 @@ func findWrongStart(e *evidence, known *theory) []explanation {
 
 	isTransferred := map[int64]bool{}
 	for i := range e.set.Calls {
-		if c := e.call(i); c.Kind != "read" {
+		if c := e.call(i); c.Kind != record.ReadCall {
 			isTransferred[c.Command.From] = true
 			isTransferred[c.Command.To] = true
 		}

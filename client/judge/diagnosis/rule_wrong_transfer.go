@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/record"
 	"paxbank/client/support/lists"
 )
 
@@ -174,7 +175,7 @@ func isDoubtful(e *evidence, known *theory, diff discrepancy, best equalFits, af
 		// Both sides of a transfer within a cluster are one entry of the log. So if another transfer used its items
 		// meanwhile, that one may be wrong.
 		return slices.ContainsFunc(f.calls, func(call int) bool {
-			return e.call(call).Kind == "intra" && e.wasContended(call)
+			return e.call(call).Kind == record.IntraCall && e.wasContended(call)
 		})
 	}
 	// A bank that pays without the money may debit only as much as there is.

@@ -2,11 +2,11 @@ package diagnosis
 
 import (
 	"slices"
-	"strings"
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/judge/indexed"
 	"paxbank/client/judge/onnodes"
+	"paxbank/client/record"
 	"paxbank/client/support/lists"
 )
 
@@ -17,13 +17,19 @@ import (
 // changed.
 const answeredWithoutMajority = "a transfer is answered as committed without a majority"
 
+// titlesAcrossClusters are those of the mistakes on one side of a transfer, if all wrong transfers cross clusters.
+var titlesAcrossClusters = map[*mistake]string{
+	notCredited: "the receiver of a transfer between clusters ends without the credit",
+	notDebited:  "the sender of a transfer between clusters ends without the debit",
+}
+
 // preciseTitle returns a title that says more than the title of an explanation's mistake, or "" if the record allows
 // none. call is the position of the call that the report shows as evidence, or noCall if it shows none.
 func (d *describer) preciseTitle(expl *explanation, call int) string {
 	e := d.evidence
 	wrong := expl.wrongTransfers()
 	isAborted := func(call int) bool { return e.call(call).Outcome == outcome.Aborted }
-	crossesClusters := func(call int) bool { return e.call(call).Kind == crossShard }
+	crossesClusters := func(call int) bool { return e.call(call).Kind == record.CrossCall }
 	isOneSided := expl.mistake == notCredited || expl.mistake == notDebited
 
 	switch {
@@ -38,7 +44,7 @@ func (d *describer) preciseTitle(expl *explanation, call int) string {
 	case expl.mistake == notPaidBack && !lists.All(wrong, isAborted):
 		return "the sender pays for a transfer that did not commit"
 	case isOneSided && len(wrong) > 0 && lists.All(wrong, crossesClusters):
-		return strings.Replace(expl.mistake.title, "committed transfer", "transfer between clusters", 1)
+		return titlesAcrossClusters[expl.mistake]
 	case expl.mistake == asksOnlyFirstNode && call != noCall && provesOnlyFirstNodeWasAsked(e, call):
 		return "a coordinator asks the first node of the other cluster instead of its leader"
 	case expl.mistake == twiceAfterRecovery && len(expl.nodes) > 0:

@@ -122,7 +122,7 @@ func (index *Index) CallOfViolation(violation *outcome.Violation) int {
 		return -1
 	}
 	return slices.IndexFunc(index.Set.Calls, func(c record.Call) bool {
-		return c.Kind != "read" && RequestOf(&c) == request
+		return c.Kind != record.ReadCall && RequestOf(&c) == request
 	})
 }
 
@@ -131,7 +131,7 @@ func (index *Index) CallOfViolation(violation *outcome.Violation) int {
 func (index *Index) TransfersOf(items []int64, firstCall int) (calls []int) {
 	for i := firstCall; i < len(index.Set.Calls); i++ {
 		call := &index.Set.Calls[i]
-		if call.Kind == "read" {
+		if call.Kind == record.ReadCall {
 			continue
 		}
 

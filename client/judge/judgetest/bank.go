@@ -321,7 +321,7 @@ func (b *Bank) Run(set *testset.Set, earlier map[int64]int64) *record.Set {
 		late := false
 		if c.Kind == testset.Move {
 			named[c.Item] = true
-			call.Kind, call.Node = "move", b.leader[b.cluster(c.Item)]
+			call.Kind, call.Node = record.MoveCall, b.leader[b.cluster(c.Item)]
 			call.Outcome = b.move(c)
 		} else if c.Kind == testset.Read {
 			named[c.Item] = true
@@ -331,9 +331,9 @@ func (b *Bank) Run(set *testset.Set, earlier map[int64]int64) *record.Set {
 			}
 		} else {
 			named[c.From], named[c.To] = true, true
-			call.Kind = "intra"
+			call.Kind = record.IntraCall
 			if b.cluster(c.From) != b.cluster(c.To) {
-				call.Kind = "cross"
+				call.Kind = record.CrossCall
 			}
 			call.Outcome, late = b.submit(c)
 			call.Node = b.leader[b.cluster(c.From)]

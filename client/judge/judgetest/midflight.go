@@ -22,7 +22,7 @@ func Interrupted(t *testing.T, leader string, answer outcome.Outcome, sender, re
 	commands := f.Sets[0].Commands
 	set := &record.Set{Set: f.Sets[0], Topology: topology.Default(), Deadline: time.Second, Ended: 9, QuorumAtEnd: []string{"c1", "c2", "c3"}, Midflight: &record.Midflight{},
 		Calls: []record.Call{
-			{Command: commands[1], Kind: "cross", Start: 2, End: 3, Reply: outcome.Reply{Outcome: answer, Node: "n1"}},
+			{Command: commands[1], Kind: record.CrossCall, Start: 2, End: 3, Reply: outcome.Reply{Outcome: answer, Node: "n1"}},
 			{Command: commands[3], Kind: "read", Start: 6, End: 7, Reply: outcome.Reply{Outcome: outcome.Unavailable, Node: "n5"}}},
 		Events: []record.Event{{At: 1, Line: 1, Kind: "hold", Nodes: []string{leader}}, {At: 5, Line: 3, Kind: "kill", Nodes: []string{leader}}}}
 	for c, cl := range set.Topology.Clusters {

@@ -229,7 +229,7 @@ func (m *model) request(mayHit bool) {
 	}
 }
 
-func (m *model) call(kind, text string, cluster int) *record.Call {
+func (m *model) call(kind record.CallKind, text string, cluster int) *record.Call {
 	m.rows = append(m.rows, text)
 	c := record.Call{Kind: kind, Start: m.now(), End: m.now() + time.Millisecond, ClientID: 1, Timestamp: uint64(len(m.rows))}
 	c.Batch, c.Attempts, c.Outcome, c.Command.Line = 1+len(m.Set.Events), 1, outcome.Unavailable, len(m.rows)
@@ -270,7 +270,7 @@ func (m *model) read(item int64, hit bool) {
 
 func (m *model) transfer(from, to, amount int64, mayHit bool) {
 	own, other := modelCluster(from), modelCluster(to)
-	c := m.call(map[bool]string{true: "intra", false: "cross"}[own == other], fmt.Sprintf("(%d, %d, %d)", from, to, amount), own)
+	c := m.call(map[bool]record.CallKind{true: record.IntraCall, false: record.CrossCall}[own == other], fmt.Sprintf("(%d, %d, %d)", from, to, amount), own)
 	c.Command.From, c.Command.To, c.Command.Amount = from, to, amount
 	switch {
 	case m.leaders[own] == nil:

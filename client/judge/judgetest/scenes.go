@@ -38,9 +38,9 @@ func Scene(t *testing.T, csv string, outcomes ...string) *record.Set {
 		if c.Kind == testset.Transfer {
 			from, _ := top.Items.Cluster(c.From)
 			to, _ := top.Items.Cluster(c.To)
-			call.Kind = "intra"
+			call.Kind = record.IntraCall
 			if from != to {
-				call.Kind = "cross"
+				call.Kind = record.CrossCall
 			}
 			if call.Outcome == outcome.Committed {
 				balances[c.From], balances[c.To] = at(c.From)-c.Amount, at(c.To)+c.Amount

@@ -166,10 +166,9 @@ func reachesAllClusters(ev *Evidence, cluster int) bool {
 }
 
 // mayKeepUnlistedTransfers reports whether a cluster may be blocked in two-phase commits that the record does not
-// list. Releases up to 0.11.0 did not record those of earlier sets.
+// list.
 func mayKeepUnlistedTransfers(ev *Evidence, cluster int) bool {
-	hasUnlisted := ev.Set.StartBalances != nil && ev.Set.LockHolders == nil
-	return hasUnlisted && !reachesAllClusters(ev, cluster)
+	return ev.Set.LacksLockHolders() && !reachesAllClusters(ev, cluster)
 }
 
 // receiverMayKeepCredit reports whether the receiver of an aborted transfer seems to still have the money, and is

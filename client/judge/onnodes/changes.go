@@ -47,7 +47,7 @@ func compareChanges(ev *Evidence) balanceChanges {
 
 	for i := range ev.Set.Calls {
 		call := &ev.Set.Calls[i]
-		isTransferOrMove := call.Kind != "read" // a move has the amount 0, and changes nothing here
+		isTransferOrMove := call.Kind != record.ReadCall // a move has the amount 0, and changes nothing here
 		if isTransferOrMove && call.Outcome == outcome.Committed {
 			addTransfer(ev, changes.wanted, call)
 		}

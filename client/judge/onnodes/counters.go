@@ -121,7 +121,7 @@ func clientCounts(set *record.Set, answer outcome.Outcome) (received, sent uint6
 			received++
 		}
 		// An aborted transfer may be sent again, and then end with another outcome.
-		mayHaveBeenAborted := answer == outcome.Aborted && call.Kind != "read"
+		mayHaveBeenAborted := answer == outcome.Aborted && call.Kind != record.ReadCall
 		if call.Outcome == answer || mayHaveBeenAborted {
 			sent += uint64(max(call.Attempts, 1))
 		}

@@ -114,7 +114,7 @@ func (ev *Evidence) OutcomeOf(call *record.Call) outcome.Outcome {
 	if inferred, ok := ev.InferredOutcomes[call]; ok {
 		return inferred
 	}
-	if call.Kind == "read" && !call.Outcome.Definite() {
+	if call.Kind == record.ReadCall && !call.Outcome.Definite() {
 		return outcome.Failed
 	}
 	return call.Outcome

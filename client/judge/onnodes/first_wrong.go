@@ -4,6 +4,7 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/finding"
+	"paxbank/client/record"
 )
 
 // One wrong outcome leads to wrong balances, and these lead to further wrong outcomes. This file traces each affected
@@ -34,7 +35,7 @@ func (ev *Evidence) FirstWrongLines() map[int64]int {
 				mark(command.From, line)
 			}
 
-		case !passes && call.Kind != "read" && finding.Fails(unexpectedOutcome(ev, position)):
+		case !passes && call.Kind != record.ReadCall && finding.Fails(unexpectedOutcome(ev, position)):
 			for _, item := range command.Items() {
 				mark(item, command.Line)
 			}

@@ -162,7 +162,7 @@ func readsOfItem(
 ) (ops []serial.Op) {
 	for _, position := range calls {
 		call := &ev.Set.Calls[position]
-		if call.Kind != "read" || call.Outcome != outcome.Value {
+		if call.Kind != record.ReadCall || call.Outcome != outcome.Value {
 			continue
 		}
 

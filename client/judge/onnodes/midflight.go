@@ -57,7 +57,7 @@ func mayHaveBeenExecuted(ev *Evidence, position int) bool {
 	switch actual := ev.OutcomeOf(call); {
 	case actual.Succeeded(), actual == outcome.InsufficientFunds:
 		return true
-	case call.Kind == "read":
+	case call.Kind == record.ReadCall:
 		return false
 	}
 

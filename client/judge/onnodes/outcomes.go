@@ -87,7 +87,7 @@ func expectedOutcome(ev *Evidence, command int) finding.Finding {
 
 	switch call := ev.Index.CallOfCommand[command]; {
 	case call.Outcome.Definite(): // the answer needs no explanation
-	case call.Kind == "read":
+	case call.Kind == record.ReadCall:
 		f.Explain("it was not answered, and could not be")
 	case ev.InferredOutcomes[call] == outcome.Committed:
 		f.Explain("by the final balances it was committed")

@@ -110,7 +110,7 @@ func markLateCommands(ev *Evidence, predicted Prediction) Prediction {
 func markUncertainTransfersIfBetter(ev *Evidence, predicted Prediction) Prediction {
 	var uncertain []int
 	for command, call := range ev.Index.Calls {
-		if call.Kind == "read" || predicted.LateCommands[command] {
+		if call.Kind == record.ReadCall || predicted.LateCommands[command] {
 			continue
 		}
 		if !call.Outcome.Definite() || receiverMayKeepCredit(ev, call) {
@@ -161,11 +161,11 @@ func countUnexplained(ev *Evidence, predicted *oracle.Expectation) (count int) {
 // A slow machine may miss a single answer. But if 3 cross-shard transfers had their majorities and got no answer, and
 // only 2 got one, then the bank is the reason. These 3 stay without an outcome.
 func trustworthyInferences(ev *Evidence) map[*record.Call]outcome.Outcome {
-	unanswered := map[string][]*record.Call{} // by the kind of call, such as cross-shard
-	answered := map[string]int{}
+	unanswered := map[record.CallKind][]*record.Call{}
+	answered := map[record.CallKind]int{}
 	for command, call := range ev.Index.Calls {
 		hasExcuse := ev.PredictedWithoutTimeouts.LacksQuorum(command) || ev.MayHaveMetLock(call)
-		if call.Kind == "read" || hasExcuse {
+		if call.Kind == record.ReadCall || hasExcuse {
 			continue
 		}
 

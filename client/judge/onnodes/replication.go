@@ -2,7 +2,6 @@ package onnodes
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"paxbank/client/judge/finding"
@@ -33,7 +32,7 @@ func checkReplicatedBeforeAnswer(ev *Evidence) []finding.Finding {
 	// Nodes may have had traffic that the runner could not see. The record then says why.
 	var f finding.Finding
 	switch whyUnseen := ev.Set.Unseen; {
-	case strings.HasPrefix(whyUnseen, systemHidesConnections):
+	case ev.Set.SocketsUnknown:
 		// On Linux the set might fail, so it must not pass on another system.
 		f = finding.Unknown(KindReplication).Got("unknown")
 		f.Explain("%s, unless the nodes have connections that bypass paxbank; %s, "+
@@ -49,10 +48,6 @@ func checkReplicatedBeforeAnswer(ev *Evidence) []finding.Finding {
 	}
 	return []finding.Finding{f.Want("known to a majority").Titled("transfers")}
 }
-
-// systemHidesConnections begins the text that package launch records if the operating system, and not the bank, is the
-// reason why messages may have passed unseen.
-const systemHidesConnections = "this system does not tell"
 
 // answersBeforeMajority returns the positions of the calls that were answered before a majority can have known of
 // them, and the number of all calls for which that was observed.

@@ -74,7 +74,7 @@ const noCall = -1
 // for a call that the search leaves out, such as one that has neither changed nor observed a balance.
 func outcomeInHistory(ev *Evidence, position int) (ending serial.Outcome, constrainsOrder bool) {
 	call := &ev.Set.Calls[position]
-	if call.Kind == "move" {
+	if call.Kind == record.MoveCall {
 		return ending, false
 	}
 
@@ -92,7 +92,7 @@ func outcomeInHistory(ev *Evidence, position int) (ending serial.Outcome, constr
 	}
 
 	// The call has no answer. A transfer may then have taken effect or not, and a read shows nothing.
-	return serial.Indeterminate, call.Kind != "read"
+	return serial.Indeterminate, call.Kind != record.ReadCall
 }
 
 // operationOf returns the call at a position as an operation of the search, which lasts from its Call to its Return.

@@ -21,7 +21,7 @@ import (
 // that the final balances include.
 func claimedPlace(ev *Evidence, call *record.Call) (place serial.Hint, seemsCommitted bool) {
 	mayHaveCommitted := call.Outcome == outcome.Committed || !call.Outcome.Definite()
-	if call.Kind == "read" || !mayHaveCommitted {
+	if call.Kind == record.ReadCall || !mayHaveCommitted {
 		return serial.Hint{}, false
 	}
 
@@ -29,7 +29,7 @@ func claimedPlace(ev *Evidence, call *record.Call) (place serial.Hint, seemsComm
 	// transfer, and after a resend that may be a much later one. So prefer the log.
 	logged := ev.logIndexes()[indexed.RequestOf(call)]
 	place = serial.Hint{From: cmp.Or(logged.From, call.Index), To: cmp.Or(logged.To, call.PeerIndex)}
-	if call.Kind == "intra" { // within one cluster, a single entry has both sides
+	if call.Kind == record.IntraCall { // within one cluster, a single entry has both sides
 		place.To = place.From
 	}
 

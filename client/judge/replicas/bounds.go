@@ -150,12 +150,12 @@ func startIsFromHistory(set *record.Set) bool { return set.Former != nil }
 // asTransfer describes a call for package states. A read or a move becomes a transfer that changes nothing.
 func asTransfer(call *record.Call) states.Transfer {
 	transfer := states.Transfer{
-		From: call.Command.From, To: call.Command.To, Amount: call.Command.Amount, Cross: call.Kind == "cross",
+		From: call.Command.From, To: call.Command.To, Amount: call.Command.Amount, Cross: call.Kind == record.CrossCall,
 		Start: call.Start, End: max(call.End, call.ResolvedAt), Settled: states.Never,
 	}
 
 	switch {
-	case call.Outcome == outcome.Committed && call.Kind != "move":
+	case call.Outcome == outcome.Committed && call.Kind != record.MoveCall:
 		transfer.Fate = states.Committed
 	case !call.Outcome.Definite():
 		transfer.Fate = states.Open

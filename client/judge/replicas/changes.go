@@ -113,7 +113,7 @@ func Items(set *record.Set) []int64 {
 	seen := map[int64]int64{} // only the keys matter; it has the type of balances, so that these can be copied in
 	for _, calls := range [][]record.Call{set.Carried, set.Calls} {
 		for i := range calls {
-			if command := &calls[i].Command; calls[i].Kind != "read" {
+			if command := &calls[i].Command; calls[i].Kind != record.ReadCall {
 				seen[command.From] = 0
 				seen[command.To] = 0
 				seen[command.Item] = 0

@@ -123,6 +123,8 @@ type Cause struct {
 	// Evidence is what was seen there, in one line: "aborted, but item 1001 is 6
 	// on n1 n2 n3, want 10".
 	Evidence string `json:"evidence"`
+	// Logged is the error from the log of a node that Evidence quotes, or "".
+	Logged string `json:"logged,omitempty"`
 	// Suspects are the names of the mistakes that would explain it, if the record does not show which one was
 	// made. Title then says only what holds for all of them, and Evidence ends with their sentences.
 	Suspects []string `json:"suspects,omitempty"`
@@ -138,6 +140,8 @@ type Cause struct {
 	Consequences int `json:"consequences,omitempty"`
 	// OfBalance means that Evidence shows the wrong balance of an account statement, whose item is the first of Items.
 	OfBalance bool `json:"-"`
+	// QuotesBank means that Evidence has words that the bank has printed or answered.
+	QuotesBank bool `json:"-"`
 }
 
 // RunVerdict is the verdict of a run: fail if any set failed, else unknown if any set is

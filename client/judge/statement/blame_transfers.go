@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"paxbank/client/record"
 	"paxbank/client/support/lists"
 	"paxbank/client/support/textfmt"
 )
@@ -70,7 +71,7 @@ func (a *account) abortsThatMayUndo(mistake transferMistake) []*request {
 		return nil
 	}
 	return a.transfersWhere(func(r *request) bool {
-		return r.call.Kind == "cross" && r.call.Outcome.GivenUp() && r.end >= lacking.start
+		return r.call.Kind == record.CrossCall && r.call.Outcome.GivenUp() && r.end >= lacking.start
 	})
 }
 

@@ -83,10 +83,10 @@ func faultRows(set *record.Set, executed map[int]*record.Event) (rows []row) {
 
 		onlyWaits := c.Kind == testset.Wait && !endsHolds
 		resendsOneTransfer := c.Kind == testset.Resend && step.To == nil // the row of its transfer says so
-		wasSkippedByRunner := strings.HasSuffix(event.Text, faults.LeftOut)
+		wasSkippedByRunner := event.Omission == record.LeftOut
 		changesSomething := !onlyWaits && !resendsOneTransfer && !wasSkippedByRunner
 		if changesSomething {
-			text := shortEventText(set.Topology, cmp.Or(event.Text, c.Text))
+			text := withClusterNames(set.Topology, eventText(c, event))
 			if endsHolds {
 				text = record.HoldEnds
 			}
@@ -97,19 +97,29 @@ func faultRows(set *record.Set, executed map[int]*record.Event) (rows []row) {
 	return rows
 }
 
-// shortEventText shortens the text of a fault event. It replaces the list of all nodes of a cluster by the cluster's
-// name, if it has several. If the part after the colon speaks of messages, it returns only that part.
-func shortEventText(bank *topology.Topology, text string) string {
+// eventText returns what the row of a fault command says.
+func eventText(c *testset.Command, event *record.Event) string {
+	actsOnMessages := c.Kind == testset.Hold || c.Kind == testset.Drop || c.Kind == testset.Release
+	switch {
+	case event.Text == "" || event.Text == c.Text: // no effect is recorded
+		return c.Text
+	case actsOnMessages && event.Omission == "": // the effect repeats the command
+		return event.Effect(c)
+	case c.Kind == testset.Recover && len(event.Nodes) > 0:
+		return record.EventText(c, strings.Join(event.Nodes, " ")+" is back")
+	}
+	return event.Text
+}
+
+// withClusterNames replaces the list of all nodes of a cluster by the cluster's name, if it has several.
+func withClusterNames(bank *topology.Topology, text string) string {
 	for _, cluster := range bank.Clusters {
 		allNodes := strings.Join(topology.IDs(cluster.Nodes), " ")
 		if len(cluster.Nodes) > 1 {
 			text = strings.ReplaceAll(text, " "+allNodes+" ", " "+cluster.ID+" ")
 		}
 	}
-	if _, effect, _ := strings.Cut(text, ": "); strings.Contains(effect, "messages ") {
-		return effect
-	}
-	return strings.Replace(text, " connected", " is back", 1)
+	return text
 }
 
 // leaderRows returns a row for each time that a different node than before answers a cluster's transfers as committed.

@@ -7,6 +7,7 @@ import (
 	"paxbank/client/input/faults"
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
+	"paxbank/client/record"
 	"paxbank/client/support/lists"
 )
 
@@ -60,7 +61,7 @@ func (r nodeReader) keepsLockTest(a *account) func(transferSide) bool {
 	unlocked := a.lastSeenUnlocked()
 	return func(side transferSide) bool {
 		t := side.transfer
-		metFault := t.call.Kind == "cross" && r.ledger.index.FaultDuring(t.start, t.end)
+		metFault := t.call.Kind == record.CrossCall && r.ledger.index.FaultDuring(t.start, t.end)
 		return t.end >= unlocked || metFault
 	}
 }

@@ -26,7 +26,7 @@ const (
 func (f *Processes) Copies() int {
 	children, err := childrenOf()
 	own, ended := isOwn(f.cfg.Command), f.Ended()
-	if err != nil || f.cfg.Sandbox != nil || !own && f.Elsewhere() != "" {
+	if err != nil || f.cfg.Sandbox != nil || !own && f.mayTalkElsewhere() {
 		return 0
 	}
 	f.mu.Lock()
@@ -57,6 +57,11 @@ func (f *Processes) Copies() int {
 func (f *Processes) ProcessorTime() time.Duration {
 	used, _ := load.TreeCPU(f.PIDs())
 	return used
+}
+
+func (f *Processes) mayTalkElsewhere() bool {
+	why, _ := f.Elsewhere()
+	return why != ""
 }
 
 // listensElsewhere reports whether processes may listen on a port that was not reserved for them.

@@ -14,13 +14,13 @@ import (
 	"paxbank/internal/ports"
 )
 
-// unknownSockets is the result of Elsewhere where the system does not tell. The judge knows its first words.
+// unknownSockets is the result of Elsewhere where the system does not tell.
 const unknownSockets = "this system does not tell to whom the nodes are connected"
 
 // Elsewhere looks for connections of the nodes that do not end at this program, and for ports on
 // which others than this program can reach them. It returns a reason to think that nodes can
-// have talked to each other in such a way, or "".
-func (f *Processes) Elsewhere() string {
+// have talked to each other in such a way, or "". hasLooked is false if the system does not tell.
+func (f *Processes) Elsewhere() (why string, hasLooked bool) {
 	f.mu.Lock()
 	pids, own := map[string]int{}, map[string]string{}
 	for id, n := range f.nodes {
@@ -32,7 +32,7 @@ func (f *Processes) Elsewhere() string {
 	tables := socketTables{}
 	here, _, err := tables.of([]int{os.Getpid()})
 	if err != nil {
-		return unknownSockets
+		return unknownSockets, false
 	}
 	mine := map[int]bool{} // ports of this program
 	for _, s := range here {
@@ -40,19 +40,19 @@ func (f *Processes) Elsewhere() string {
 	}
 	children, err := childrenOf()
 	if err != nil {
-		return unknownSockets
+		return unknownSockets, false
 	}
 	for _, id := range slices.Sorted(maps.Keys(pids)) {
 		sockets, all, err := tables.of(family(children, pids[id]))
 		if err != nil {
-			return unknownSockets
+			return unknownSockets, false
 		}
 		all = slices.DeleteFunc(all, func(s openSocket) bool { return f.earlier[s] })
 		if what := stray(sockets, all, mine, own[id]); what != "" {
-			return "node " + id + " " + what
+			return "node " + id + " " + what, true
 		}
 	}
-	return ""
+	return "", true
 }
 
 // presentSockets returns the sockets of all programs in this network, or none where the system does not tell.

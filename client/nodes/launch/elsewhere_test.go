@@ -85,7 +85,7 @@ func TestElsewhereAfterKill(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if why := f.Elsewhere(); why != "" {
+	if why, _ := f.Elsewhere(); why != "" {
 		t.Fatalf("before any connection: %s", why)
 	}
 	l, err := links.New(f.Topology(), links.Options{})
@@ -125,16 +125,16 @@ func TestElsewhereAfterKill(t *testing.T) {
 		t.Fatal(err)
 	}
 	killWhileConnected(l.Addresses(peer.ID)[node.ID])
-	if why := f.Elsewhere(); why != "" {
+	if why, _ := f.Elsewhere(); why != "" {
 		t.Errorf("through a link: %s", why)
 	}
 	killWhileConnected(node.Address)
-	if why := f.Elsewhere(); !strings.Contains(why, "is reached by others") {
+	if why, _ := f.Elsewhere(); !strings.Contains(why, "is reached by others") {
 		t.Errorf("past the links: %q", why)
 	}
 	// To a later run that gets the same port, that connection is none of its nodes'.
 	f.earlier = presentSockets()
-	if why := f.Elsewhere(); why != "" {
+	if why, _ := f.Elsewhere(); why != "" {
 		t.Errorf("a connection from before the start: %s", why)
 	}
 }

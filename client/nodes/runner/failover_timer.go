@@ -157,7 +157,7 @@ func (t *failoverTimer) asRequest(call *record.Call, from, to int) failover.Requ
 	// consistency level needs no leader.
 	_, hasWeakerLevel := weakerReadLevels[call.Command.Level]
 	readsLocally := hasWeakerLevel || t.traits.behindAdapter.Load()
-	isLocalRead := call.Kind == readCall && readsLocally
+	isLocalRead := call.Kind == record.ReadCall && readsLocally
 	needsNoLeader := isLocalRead || call.Outcome == outcome.Invalid
 
 	// Behind an adapter, a lack of money has the outcome Failed.

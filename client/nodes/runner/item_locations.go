@@ -11,14 +11,6 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
-// The values of record.Call.Kind.
-const (
-	readCall         = "read"
-	moveCall         = "move"
-	intraClusterCall = "intra" // a transfer within one cluster
-	crossClusterCall = "cross" // a transfer from one cluster to another
-)
-
 // itemLocations knows which cluster has each item. An item begins in the cluster that the topology gives it, and the
 // commands M and PrintReshard move it. The methods may be called concurrently.
 type itemLocations struct {
@@ -79,18 +71,18 @@ func (l *itemLocations) routeOf(command *testset.Command) route {
 	return r
 }
 
-// kindOf returns what the record calls a command: "read", "move", "intra" or "cross".
-func (l *itemLocations) kindOf(command *testset.Command) string {
+// kindOf returns what the record calls a command.
+func (l *itemLocations) kindOf(command *testset.Command) record.CallKind {
 	if command.Kind != testset.Transfer {
-		return command.Kind.String()
+		return record.CallKind(command.Kind.String())
 	}
 
 	from, _ := l.clusterOf(command.From)
 	to, _ := l.clusterOf(command.To)
 	if from != to {
-		return crossClusterCall
+		return record.CrossCall
 	}
-	return intraClusterCall
+	return record.IntraCall
 }
 
 // noteCommitted updates the location of an item after the bank has committed a command, if that command is a move.

@@ -55,7 +55,7 @@ func (c *lockChecker) awaitReceivers(ctx context.Context) {
 	var receivers []int64
 	for i := len(calls) - 1; i >= 0 && len(receivers) < maxLockChecks; i-- {
 		command := &calls[i].Command
-		isNew := calls[i].Kind == crossClusterCall && !slices.Contains(receivers, command.To)
+		isNew := calls[i].Kind == record.CrossCall && !slices.Contains(receivers, command.To)
 		if isNew && c.nodes.mustExecute(c.items.routeOf(command)) {
 			receivers = append(receivers, command.To)
 		}
@@ -140,7 +140,7 @@ func (c *lockChecker) lendAndTakeBack(ctx context.Context, spare, item int64) bo
 
 	var withEffect []record.Call
 	for _, leg := range [][2]int64{{spare, item}, {item, spare}} {
-		call := record.Call{Command: testset.NewTransfer(c.nodes.topology, leg[0], leg[1], 1), Kind: intraClusterCall}
+		call := record.Call{Command: testset.NewTransfer(c.nodes.topology, leg[0], leg[1], 1), Kind: record.IntraCall}
 		unknown := c.sendUntilCommitted(ctx, &call, item)
 		if call.Outcome == outcome.Committed {
 			withEffect = append(withEffect, call)

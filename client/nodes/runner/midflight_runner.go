@@ -233,7 +233,7 @@ func (m *midflightRunner) checkThatHoldsHadEffect() {
 		problem.Reason = outcome.LinksBypassed
 	} else if m.waiter.waitedOnUnusedLink && m.proxy.describeBypasses != nil {
 		// Other connections alone prove nothing, because they may belong to another program.
-		why = m.proxy.describeBypasses()
+		why, _ = m.proxy.describeBypasses()
 	}
 	if why == "" {
 		return

@@ -149,7 +149,7 @@ func (s *midflightSender) needsAnotherTry(ctx context.Context, call *record.Call
 
 	// Under a cut, a right coordinator may abort at once while it looks for the other leader, but only until it has
 	// found it.
-	crossesClustersUnderCut := call.Kind == crossClusterCall && !s.nodes.cuts.None()
+	crossesClustersUnderCut := call.Kind == record.CrossCall && !s.nodes.cuts.None()
 	return crossesClustersUnderCut && !s.phase.hasFaults && s.retryRules.isStillOwed(ctx, call)
 }
 

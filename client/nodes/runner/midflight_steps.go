@@ -40,7 +40,7 @@ func isSituationMissed(err error) bool {
 // out.
 func (m *midflightRunner) runStep(ctx context.Context, command testset.Command) {
 	if m.leavesOutFaults {
-		m.record.noteExecuted(command, nil, faults.LeftOut)
+		m.record.noteOmitted(command, record.LeftOut, "left out")
 		return
 	}
 
@@ -53,10 +53,10 @@ func (m *midflightRunner) runStep(ctx context.Context, command testset.Command) 
 		m.record.noteExecuted(command, nodes, whatHappened)
 	case m.skipsOnlyThisStep(err):
 		m.noteSkipped(command, err)
-		m.record.noteExecuted(command, nil, "skipped: "+err.Error())
+		m.record.noteOmitted(command, record.Missed, "skipped: "+err.Error())
 	default:
 		m.leaveOutFurtherFaults(command, err)
-		m.record.noteExecuted(command, nil, err.Error())
+		m.record.noteOmitted(command, record.Missed, err.Error())
 	}
 
 	// A new hold gets exactly the time of its command's event, so that the judge sees it in force at that event.

@@ -73,7 +73,7 @@ func (w *trafficWindow) enter(command *testset.Command) (leave func()) {
 // transfer gets 4 s / 500 ms = 8.
 func trafficWindowFor(calls []record.Call) int {
 	// The fastest call of each kind counts, because the others may have waited for a connection or a processor.
-	fastest := map[string]time.Duration{}
+	fastest := map[record.CallKind]time.Duration{}
 	for i := range calls {
 		call := &calls[i]
 		if isMidflightCommand(call.Command) { // the first Start
@@ -83,7 +83,7 @@ func trafficWindowFor(calls []record.Call) int {
 		fastest[call.Kind] = min(fastestSoFar, call.Latency())
 	}
 
-	perTransfer := max(fastest[intraClusterCall], fastest[crossClusterCall], time.Nanosecond) // never 0
+	perTransfer := max(fastest[record.IntraCall], fastest[record.CrossCall], time.Nanosecond) // never 0
 	fitting := min(maxTimePerWindow/perTransfer, maxWindow)
 	return max(int(fitting), minWindow)
 }

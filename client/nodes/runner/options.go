@@ -86,7 +86,7 @@ type Options struct {
 
 	// Elsewhere returns a sentence if the nodes may have exchanged messages past the proxy, and otherwise "". It is
 	// nil if the connections of the nodes cannot be seen.
-	Elsewhere func() string
+	Elsewhere func() (why string, hasLooked bool)
 	// KeepGoing runs every set to its end, even on nodes on which no set can pass. See ObstacleError.
 	KeepGoing bool
 

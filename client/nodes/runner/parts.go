@@ -220,9 +220,9 @@ func (p *setParts) addSending(r *Runner, set *record.Set) {
 	// Under the strict rules a transfer waits for a lock, but a coordinator may give up on a vote that is held up by one.
 	otherAbortsStand := allAbortsStand || !o.Nudge
 	p.refusals = &refusalRule{
-		lockAbortsStand: map[string]bool{
-			crossClusterCall: allAbortsStand,
-			intraClusterCall: otherAbortsStand, moveCall: otherAbortsStand, readCall: otherAbortsStand,
+		lockAbortsStand: map[record.CallKind]bool{
+			record.CrossCall: allAbortsStand,
+			record.IntraCall: otherAbortsStand, record.MoveCall: otherAbortsStand, record.ReadCall: otherAbortsStand,
 		},
 
 		traits: r.traits, nodes: r.nodes, items: r.items, control: r.control, limits: p.limits,

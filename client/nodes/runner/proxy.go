@@ -26,7 +26,7 @@ type proxy struct {
 	nodeCount int
 	// describeBypasses says how the nodes may have talked past the proxy, or returns "". It is nil if paxbank cannot
 	// tell.
-	describeBypasses func() string
+	describeBypasses func() (why string, hasLooked bool)
 	// extraPorts returns the ports on which the nodes listen besides their main ports, as far as they are known.
 	extraPorts func() []int
 	notice     func(string)

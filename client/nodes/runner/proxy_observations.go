@@ -39,7 +39,7 @@ func (p *proxy) recordObservations(set *record.Set, isWholeFirstSet bool) {
 	messages := p.recording.Passes
 	allReachedMajority := countInformedNodes(set, messages)
 	if !allReachedMajority {
-		set.Unseen = p.whyMessagesMayBeUnseen()
+		set.Unseen, set.SocketsUnknown = p.whyMessagesMayBeUnseen()
 	}
 }
 
@@ -74,14 +74,17 @@ func countInformedNodes(set *record.Set, messages []trace.Pass) (allReachedMajor
 }
 
 // whyMessagesMayBeUnseen says why the recording may lack messages between the nodes. It returns "" if it has them all.
-func (p *proxy) whyMessagesMayBeUnseen() string {
+// socketsUnknown says that the reason is the operating system, and not the bank.
+func (p *proxy) whyMessagesMayBeUnseen() (why string, socketsUnknown bool) {
 	if p.recording.Incomplete {
-		return "more passed between the nodes than is recorded"
+		return "more passed between the nodes than is recorded", false
 	}
 	if p.describeBypasses == nil {
-		return "the nodes were not started by this program, which therefore does not know their connections"
+		return "the nodes were not started by this program, which therefore does not know their connections", false
 	}
-	return clipText(p.describeBypasses())
+
+	why, hasLooked := p.describeBypasses()
+	return clipText(why), !hasLooked
 }
 
 // describeBlocking says whether the proxy has really kept all messages from the failed nodes of the set, and if not,
@@ -108,7 +111,8 @@ func (p *proxy) describeBlocking() *record.Enforcement {
 	}
 
 	// The links were blocked, but the nodes may have had connections past them.
-	whyNotCertain := clipText(p.describeBypasses())
+	bypasses, _ := p.describeBypasses()
+	whyNotCertain := clipText(bypasses)
 	if whyNotCertain != "" {
 		return &record.Enforcement{Cut: true, Why: whyNotCertain} // blocked, but not certainly enforced
 	}

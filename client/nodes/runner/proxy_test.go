@@ -12,7 +12,7 @@ import (
 // The nodes of a fake bank say nothing to each other: that is seen, but not held against nodes
 // whose other connections are not known.
 func TestLinks(t *testing.T) {
-	for _, elsewhere := range []func() string{nil, func() string { return "" }} {
+	for _, elsewhere := range []func() (string, bool){nil, func() (string, bool) { return "", true }} {
 		b, r := bank(t, Options{TraceLimit: 10})
 		l, err := links.New(b.Topology(), links.Options{Messages: true})
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
+	"paxbank/client/support/textfmt"
 )
 
 // recorder holds the record of the set that is running, and adds events, problems and violations to it.
@@ -43,18 +44,24 @@ func (r *recorder) noteAt(at time.Duration, text string) {
 	r.display.observer.Happened(event)
 }
 
-// noteExecuted adds an event that says what a fault command did, and to which nodes. It also begins the time without
-// progress anew, because the command may have freed a stuck bank.
+// noteExecuted adds an event that says what a fault command did, and to which nodes.
 func (r *recorder) noteExecuted(command testset.Command, nodes []string, whatHappened string) {
-	r.addEvent(record.Event{
-		Line:  command.Line,
-		Kind:  record.EventOf(command.Kind),
-		Nodes: nodes,
-		Text:  command.Text + ": " + whatHappened,
-	})
+	r.addFaultEvent(command, record.Event{Nodes: nodes, Text: record.EventText(&command, whatHappened)})
+}
+
+// noteOmitted adds an event that says why a mid-flight command did nothing.
+func (r *recorder) noteOmitted(command testset.Command, omission record.Omission, why string) {
+	r.addFaultEvent(command, record.Event{Omission: omission, Text: record.EventText(&command, why)})
+}
+
+// addFaultEvent adds the event of a fault command. It also begins the time without progress anew, because the command
+// may have freed a stuck bank.
+func (r *recorder) addFaultEvent(command testset.Command, event record.Event) {
+	event.Line, event.Kind = command.Line, record.EventOf(command.Kind)
+	r.addEvent(event)
 
 	var clusters []int
-	for _, id := range nodes {
+	for _, id := range event.Nodes {
 		clusters = append(clusters, r.nodes.clusterOf[id])
 	}
 	r.stalls.noteFault(commandWithLine(&command), clusters)
@@ -87,7 +94,7 @@ func (r *recorder) addProblems(problems []record.Problem) {
 
 // addNotExecuted adds the problem that a fault command failed, wholly or on some of the given nodes.
 func (r *recorder) addNotExecuted(command testset.Command, nodes []string, err error) {
-	text := fmt.Sprintf("line %d: %s: %v", command.Line, command.Text, err)
+	text := textfmt.If(command.Line > 0, "line %d: ", command.Line) + fmt.Sprintf("%s: %v", command.Text, err)
 	r.addProblem(record.Problem{Kind: record.NotExecuted, Nodes: nodes, Text: text})
 }
 

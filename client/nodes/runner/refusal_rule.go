@@ -35,7 +35,7 @@ type refusalRule struct {
 	// lockAbortsStand says, by the kind of call, that an abort at the lock of another command of the batch is judged as
 	// it is. The rules forbid or count such aborts, or the commands run in any order and a second try could meet
 	// another lock.
-	lockAbortsStand map[string]bool
+	lockAbortsStand map[record.CallKind]bool
 
 	traits     *bankTraits
 	nodes      *nodeStates
@@ -67,7 +67,7 @@ func (r *refusalRule) beginBatch(commands []testset.Command, now time.Duration) 
 // seesItemsFree reports whether the bank shows that the earlier transfers of a call's items have released them. It must
 // ask before the call is sent: after a refusal, the lock that caused it may be gone.
 func (r *refusalRule) seesItemsFree(ctx context.Context, call *record.Call, now time.Duration) bool {
-	isWorthAsking := r.isSmallBatch && call.Kind != readCall && r.earlierTransfer(call, now) == answeredTransfer
+	isWorthAsking := r.isSmallBatch && call.Kind != record.ReadCall && r.earlierTransfer(call, now) == answeredTransfer
 	return isWorthAsking && !r.mayBeLockedNow(ctx, call)
 }
 
@@ -77,7 +77,7 @@ func (r *refusalRule) beginFirstTry(ctx context.Context, call *record.Call) (end
 	r.firstTries.Add(1)
 
 	stopWatching := func() {}
-	if r.isSmallBatch && call.Kind != readCall && r.traits.watchedTransfers.Add(1) <= maxWatchedTransfers {
+	if r.isSmallBatch && call.Kind != record.ReadCall && r.traits.watchedTransfers.Add(1) <= maxWatchedTransfers {
 		cluster, _ := r.items.clusterOf(call.Command.Items()[0])
 		stopWatching = inBackground(ctx, func(ctx context.Context) { r.control.watchForLock(ctx, cluster) })
 	}

@@ -146,7 +146,7 @@ func (r *resharder) movesFor(plan []record.PlannedMove, reshard testset.Command)
 		changesCluster := route.exists && route.first() != route.last()
 		if changesCluster && !alreadyMoved[move.Item] {
 			alreadyMoved[move.Item] = true
-			calls = append(calls, record.Call{Kind: moveCall, Command: move})
+			calls = append(calls, record.Call{Kind: record.MoveCall, Command: move})
 		}
 	}
 	return calls

@@ -38,7 +38,7 @@ func (r *retryRules) usedUpDeadline(took time.Duration) bool { return took >= r.
 // again as a new request is both safe and useful then.
 func (r *retryRules) canSendAgain(call *record.Call) bool {
 	hadNoEffect := call.Outcome.Refused()
-	if call.Kind == readCall {
+	if call.Kind == record.ReadCall {
 		hadNoEffect = call.Outcome != outcome.Value && call.Outcome != outcome.Invalid
 	}
 	return hadNoEffect && r.nodes.canExecute(r.items.routeOf(&call.Command))

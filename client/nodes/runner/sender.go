@@ -296,7 +296,7 @@ func (s *sender) noteEndOfCommand(call *record.Call) {
 // readCallFor returns the call for a read that is no command of the set.
 func (s *sender) readCallFor(item int64) *record.Call {
 	read := testset.Command{Kind: testset.Read, Item: item, Text: "a read of item " + s.nodes.topology.ItemName(item)}
-	return &record.Call{Command: read, Kind: readCall}
+	return &record.Call{Command: read, Kind: record.ReadCall}
 }
 
 // readOnce reads an item within a deadline. The read is no command of the set.

@@ -35,7 +35,7 @@ func FiguresOf(sets ...record.Set) Figures {
 		}
 	}
 	for _, kind := range condition.Commands {
-		figures.Latency[kind] = all.Of(kind).Latency()
+		figures.Latency[kind] = all.Of(record.CallKind(kind)).Latency()
 	}
 	if all.All.Calls > 0 {
 		figures.Rates[condition.Failed] = percentFailed(all, sets)

@@ -15,7 +15,7 @@ import (
 type Speed struct {
 	// All has the transfers and reads. ByKind has them by their kind of call, and also the moves of items.
 	All      Tally
-	ByKind   map[string]*Tally
+	ByKind   map[record.CallKind]*Tally
 	Outcomes map[outcome.Outcome]int
 	// Busy is the time with any command in flight. Waiting is the part of it in which a fault or a timeout held one up.
 	Busy, Waiting time.Duration
@@ -37,7 +37,7 @@ func Measure(sets ...record.Set) *Speed {
 // tallyCalls returns a Speed with the counts and latencies of those calls for which include is true. It has no times
 // yet.
 func tallyCalls(sets []record.Set, include func(*record.Set, *record.Call) bool) *Speed {
-	speed := &Speed{ByKind: map[string]*Tally{}, Outcomes: map[outcome.Outcome]int{}}
+	speed := &Speed{ByKind: map[record.CallKind]*Tally{}, Outcomes: map[outcome.Outcome]int{}}
 	for i := range sets {
 		set := &sets[i]
 		speed.Overlapped = speed.Overlapped || set.Overlapped
@@ -51,7 +51,7 @@ func tallyCalls(sets []record.Set, include func(*record.Set, *record.Call) bool)
 	}
 
 	for _, kind := range slices.Sorted(maps.Keys(speed.ByKind)) {
-		if kind != "move" {
+		if kind != record.MoveCall {
 			speed.All.merge(speed.ByKind[kind])
 		}
 	}
@@ -84,17 +84,18 @@ func (s *Speed) Throughput() (perSecond float64, ok bool) {
 // timeouts. The figures then say little about the bank's speed.
 func (s *Speed) MostlyWaiting() bool { return s.Waiting > s.Busy/2 }
 
-// Of returns the tally for one kind of call: "intra", "cross" or "read". For "", it returns the tally of all three
-// together.
-func (s *Speed) Of(kind string) *Tally {
+// Of returns the tally for one kind of call. For "", it returns that of all kinds but moves.
+func (s *Speed) Of(kind record.CallKind) *Tally {
 	if kind == "" {
 		return &s.All
 	}
 	return cmp.Or(s.ByKind[kind], &Tally{})
 }
 
-// Latencies summarises the latencies in one set, for one kind of call: "intra", "cross", "read", or "" for all three.
-func Latencies(set *record.Set, kind string) Latency { return Measure(*set).Of(kind).Latency() }
+// Latencies summarises the latencies in one set, for one kind of call, as Of takes it.
+func Latencies(set *record.Set, kind record.CallKind) Latency {
+	return Measure(*set).Of(kind).Latency()
+}
 
 // Throughput returns the successful commands per second in one set. ok is false if no command was in flight.
 func Throughput(set *record.Set) (perSecond float64, ok bool) { return Measure(*set).Throughput() }

@@ -1,7 +1,10 @@
 package textfmt
 
 import (
+	"fmt"
+	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"paxbank/client/support/escape"
 )
@@ -51,4 +54,21 @@ func Wrapped(text string, width, most int) (lines []string) {
 		r = []rune(strings.TrimLeft(string(r[at:]), " "))
 	}
 	return append(lines, string(r))
+}
+
+// CutBytes shortens s to at most limit bytes and appends the number of missing bytes.
+func CutBytes(s string, limit int) string {
+	if len(s) <= limit {
+		return s
+	}
+	n := limit
+	for n > 0 && !utf8.RuneStart(s[n]) {
+		n--
+	}
+	return fmt.Sprintf("%s… (%d more bytes)", s[:n], len(s)-n)
+}
+
+// NonEmpty returns the texts that are not "".
+func NonEmpty(texts ...string) []string {
+	return slices.DeleteFunc(texts, func(text string) bool { return text == "" })
 }
