@@ -193,7 +193,7 @@ func (l *bankLauncher) runnerOptions() runner.Options {
 		EndsWithReset: !l.plan.KeepState && !o.Attach && !o.asksBeforeEachSet() && !o.AsksNodes,
 
 		// What the bank is allowed to do.
-		Nudge:               lenientRules, // it may then need a read to prompt an election or a catch-up
+		Lenient:             lenientRules, // it may then need a read to prompt an election or a catch-up
 		CoordinatorMayBlock: l.plan.Rules.CoordinatorMayBlock,
 		LimitsLockAborts:    l.plan.Rules.NoLockAborts || l.plan.Rules.MinCommitted > 0,
 

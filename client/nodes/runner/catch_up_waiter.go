@@ -20,7 +20,7 @@ const promptsBeforeGivingUp = 2
 
 // catchUpWaiter waits until a node that was away has applied the entries that it missed.
 //
-// The lenient rules (Options.Nudge) let a bank put that off until a request arrives. The waiter then sends reads, which
+// The lenient rules (Options.Lenient) let a bank put that off until a request arrives. The waiter then sends reads, which
 // are called prompts. If two prompts do not help, it gives up, because the node may catch up with the next transfer.
 type catchUpWaiter struct {
 	nodes      *nodeStates

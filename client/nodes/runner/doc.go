@@ -26,7 +26,7 @@
 //   - A stall is a time in which the bank owes something and makes no progress. Its facts decide nothing.
 //   - A set is lost once the bank is stuck or a node has crashed. It has no points left, so it ends early.
 //   - Under the strict rules, a bank must elect leaders and bring recovered nodes up to date by itself. Under the
-//     lenient rules (Options.Nudge), it may wait for the next request. The runner then sends reads as prompts.
+//     lenient rules (Options.Lenient), it may wait for the next request. The runner then sends reads as prompts.
 //   - An adapter is a program in front of a student's node that translates paxbank's calls. It gets a roster: the list
 //     of live nodes. A stand-in is a node whose adapter passes transfers on although that node does not lead.
 //   - A contact node is the node of a cluster that clients ask first, if the test set names one.

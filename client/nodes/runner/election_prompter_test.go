@@ -19,8 +19,8 @@ import (
 
 // A bank that elects a leader only when a client asks it is read while the runner waits.
 // These reads are no calls of the set.
-func TestNudge(t *testing.T) {
-	b, r := bank(t, Options{Nudge: true})
+func TestLenientRulesPromptTheBank(t *testing.T) {
+	b, r := bank(t, Options{Lenient: true})
 	b.ElectOnRead = true
 	res := run(t, r, testset.Set{Commands: []testset.Command{transfer(1, 1, 51, 1)}})
 	if len(res.Problems) > 0 || len(res.Leaders) != 2 {
@@ -32,7 +32,7 @@ func TestNudge(t *testing.T) {
 }
 
 func TestNudgesGoOnBesideAWait(t *testing.T) {
-	b, r := bank(t, Options{Nudge: true})
+	b, r := bank(t, Options{Lenient: true})
 	var mute atomic.Bool
 	asked := make(chan struct{})
 	b.Reject = func(_, method string) error {
@@ -114,7 +114,7 @@ func TestLiveLeaderRefuses(t *testing.T) {
 // A recovered node that catches up only with the next transfer is not waited for until the
 // waits time out.
 func TestCatchesUpWithNextTransfer(t *testing.T) {
-	b, r := bank(t, Options{Nudge: true})
+	b, r := bank(t, Options{Lenient: true})
 	b.Applied = func(node string, index uint64) uint64 {
 		if node == "n4" && index == 2 { // the second transfer of c2
 			return 1

@@ -193,11 +193,11 @@ func TestKnownTimesComeBack(t *testing.T) {
 					return time.Duration(least+rng.IntN(most-least)) * time.Millisecond
 				}
 				b := &timedBank{service: between(1, 200), election: between(400, 4000), restart: between(0, 6000)}
-				opt := Options{Nudge: mode&1 != 0, KeepState: mode&2 != 0, Fault: []string{setting.Pause, setting.Kill}[rng.IntN(2)]}
+				opt := Options{Lenient: mode&1 != 0, KeepState: mode&2 != 0, Fault: []string{setting.Pause, setting.Kill}[rng.IntN(2)]}
 				if !opt.KeepState && story == "kept, and not listed" {
 					continue
 				}
-				t.Run(fmt.Sprintf("%s, seed %d, lenient %t, kept %t, %s", story, seed, opt.Nudge, opt.KeepState, opt.Fault), func(t *testing.T) {
+				t.Run(fmt.Sprintf("%s, seed %d, lenient %t, kept %t, %s", story, seed, opt.Lenient, opt.KeepState, opt.Fault), func(t *testing.T) {
 					synctest.Test(t, func(t *testing.T) { b.checkFigures(t, b.run(t, opt, `1,"`+transfers+"\",\n"+row)) })
 				})
 			}
@@ -251,7 +251,7 @@ func TestAMidflightSetTimesTheWaitsThatItDoesNotAskFor(t *testing.T) {
 		for _, lenient := range []bool{false, true} {
 			synctest.Test(t, func(t *testing.T) {
 				b := &timedBank{service: time.Millisecond, election: 2 * time.Second}
-				if got := b.run(t, Options{Nudge: lenient}, row)[0].Calls[0].SinceDue(); got.Truncate(time.Second/4) != want {
+				if got := b.run(t, Options{Lenient: lenient}, row)[0].Calls[0].SinceDue(); got.Truncate(time.Second/4) != want {
 					t.Errorf("%s, lenient %t: %s, want %s", row, lenient, got, want)
 				}
 			})
@@ -275,7 +275,7 @@ func TestEveryLossOfALeaderIsTimed(t *testing.T) {
 		for _, lenient := range []bool{false, true} {
 			synctest.Test(t, func(t *testing.T) {
 				c.bank.service, c.bank.election = time.Millisecond, election
-				sets := c.bank.run(t, Options{Nudge: lenient}, `1,"(1, 2, 1); `+c.rows+`; (3, 4, 1)",`)
+				sets := c.bank.run(t, Options{Lenient: lenient}, `1,"(1, 2, 1); `+c.rows+`; (3, 4, 1)",`)
 				got, healthy := speed.Failovers("", sets...).Latency(), speed.Healthy(sets...).All.Calls
 				off := time.Duration(got.Max)*time.Microsecond - election - c.bank.pause
 				if got.Count != 1 || got.Unanswered > 0 || off.Abs() > tolerance || healthy != c.healthy {
@@ -299,7 +299,7 @@ func TestOurOwnWaitingIsNoFailover(t *testing.T) {
 			for _, onRequest := range []bool{false, true} {
 				synctest.Test(t, func(t *testing.T) {
 					b := &timedBank{service: time.Millisecond, election: election, restart: 1500 * time.Millisecond, onRequest: onRequest}
-					sets := b.run(t, Options{Nudge: lenient, Fault: setting.Kill}, `1,"(1, 2, 1); `+rows+`; (3, 4, 1)",`)
+					sets := b.run(t, Options{Lenient: lenient, Fault: setting.Kill}, `1,"(1, 2, 1); `+rows+`; (3, 4, 1)",`)
 					got := speed.Failovers("c1", sets...).Latency()
 					off := time.Duration(got.Max)*time.Microsecond - election
 					if got.Count != 1 || got.Unanswered > 0 || off.Abs() > tolerance {

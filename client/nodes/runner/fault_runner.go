@@ -77,7 +77,7 @@ func (f *faultRunner) execute(ctx context.Context, position int) {
 	f.record.addProblems(f.leaderWaiter.waitForStepDown(ctx))
 
 	// Under the strict rules, a bank must elect a leader by itself, so the next command is sent at once. Under the
-	// lenient rules (Options.Nudge), the bank may wait for a request, so the runner triggers the election and waits for
+	// lenient rules (Options.Lenient), the bank may wait for a request, so the runner triggers the election and waits for
 	// the leader. The same goes for a bank that has been seen to elect only when a transfer arrives.
 	electsOnRequest := f.traits.lenientRules || f.control.bank.ElectsOnlyOnTransfer
 	if electsOnRequest {

@@ -14,8 +14,7 @@ import (
 type keptBalances struct {
 	// enabled is Options.KeepState. Without it, endSet does nothing.
 	enabled bool
-	// lenientRules says that the bank may bring a recovered node up to date only with the next request. The options
-	// call these rules Nudge, and the record calls them setting.Lenient.
+	// lenientRules says that the bank may bring a recovered node up to date only with the next request.
 	lenientRules bool
 
 	// history knows the balances after the earlier sets, and what each node has missed in them.
@@ -27,7 +26,7 @@ type keptBalances struct {
 }
 
 func newKeptBalances(options Options) *keptBalances {
-	return &keptBalances{enabled: options.KeepState, lenientRules: options.Nudge, borrowed: map[int64]int64{}}
+	return &keptBalances{enabled: options.KeepState, lenientRules: options.Lenient, borrowed: map[int64]int64{}}
 }
 
 // beginSet writes into the record of a set what the earlier sets have left: the balances, the moved items, and the

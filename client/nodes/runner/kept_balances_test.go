@@ -19,7 +19,7 @@ import (
 // A node that comes back with the next set and catches up only with the next transfer is not waited for
 // until the waits time out, and is right as long as its cluster commits nothing.
 func TestComesBackWithTheNextSet(t *testing.T) {
-	b, r := bank(t, Options{Nudge: true, KeepState: true})
+	b, r := bank(t, Options{Lenient: true, KeepState: true})
 	b.Keep, b.Lazy = true, true
 	without := []string{"n1", "n2", "n4", "n5", "n6"}
 	sets := []testset.Set{
@@ -48,7 +48,7 @@ func TestComesBackWithTheNextSet(t *testing.T) {
 
 // Clients send the first command of a cluster to its contact node, whatever was read before.
 func TestContacts(t *testing.T) {
-	b, r := bank(t, Options{Nudge: true, KeepState: true})
+	b, r := bank(t, Options{Lenient: true, KeepState: true})
 	run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 1)}})
 	before := b.Requests("n3")
 	res := run(t, r, testset.Set{Number: 2, Contacts: []string{"n3", "n5"}, Commands: []testset.Command{transfer(2, 1, 2, 1), transfer(3, 1, 2, 1)}})
@@ -83,7 +83,7 @@ func TestDownWithKeptState(t *testing.T) {
 
 // A replica that went wrong in an earlier set costs only the sets that name the item again.
 func TestDisputedItemCountsOnce(t *testing.T) {
-	b, r := bank(t, Options{Nudge: true, KeepState: true})
+	b, r := bank(t, Options{Lenient: true, KeepState: true})
 	b.Keep = true
 	first := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 1), transfer(2, 3, 4, 1)}})
 	first.Nodes[2].Balances[1], first.Nodes[2].Balances[3] = 77, 77

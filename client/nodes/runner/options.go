@@ -60,9 +60,9 @@ type Options struct {
 	// Outstanding is the most commands in flight at a time. 0 means DefaultOutstanding.
 	Outstanding int
 
-	// Nudge selects the lenient rules. Under them, a bank may elect a leader or bring a recovered node up to date only
+	// Lenient selects the lenient rules. Under them, a bank may elect a leader or bring a recovered node up to date only
 	// when the next request arrives. So the runner sends reads while it waits for either.
-	Nudge bool
+	Lenient bool
 	// CoordinatorMayBlock says that the course lets a coordinator wait for a vote without a time limit.
 	CoordinatorMayBlock bool
 	// LimitsLockAborts says that the course forbids or limits aborts at a lock. They are then not sent again.

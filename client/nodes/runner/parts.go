@@ -218,7 +218,7 @@ func (p *setParts) addSending(r *Runner, set *record.Set) {
 	allAbortsStand := isLimitedOrFree && !p.limits.settings.Midflight
 
 	// Under the strict rules a transfer waits for a lock, but a coordinator may give up on a vote that is held up by one.
-	otherAbortsStand := allAbortsStand || !o.Nudge
+	otherAbortsStand := allAbortsStand || !o.Lenient
 	p.refusals = &refusalRule{
 		lockAbortsStand: map[record.CallKind]bool{
 			record.CrossCall: allAbortsStand,

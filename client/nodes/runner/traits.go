@@ -48,7 +48,7 @@ type localProcesses interface {
 func newBankTraits(options Options, behindAdapter *atomic.Bool) *bankTraits {
 	_, startedByPaxbank := options.Processes.(localProcesses)
 	return &bankTraits{
-		lenientRules:        options.Nudge,
+		lenientRules:        options.Lenient,
 		coordinatorMayBlock: options.CoordinatorMayBlock,
 		startedByPaxbank:    startedByPaxbank,
 		behindAdapter:       behindAdapter,

@@ -144,7 +144,7 @@ func (x *trial) withRunner(t *testing.T, log *transcript, adjust func(*runner.Op
 
 		options := runner.Options{
 			Nodes: nodes, Processes: bank, Started: time.Now(), Order: x.order, Deadline: x.deadline, Latency: x.latency,
-			Fault: x.fault, Nudge: x.rules == setting.Lenient, KeepState: x.kept, Links: bank.links, Cuts: cuts,
+			Fault: x.fault, Lenient: x.rules == setting.Lenient, KeepState: x.kept, Links: bank.links, Cuts: cuts,
 			KeptSets: p.KeptSets(),
 		}
 		if adjust != nil {
