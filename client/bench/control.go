@@ -35,7 +35,7 @@ func (b *bank) reset(ctx context.Context) error {
 	if err := rpc.Each(b.nodes, func(_ int, p *peer) error { return b.setLive(ctx, p, true) }); err != nil {
 		return err
 	}
-	if err := b.sendRoster(ctx, true); err != nil {
+	if err := b.sendLiveList(ctx, true); err != nil {
 		return err
 	}
 	if err := b.awaitLeaders(ctx); err != nil {
@@ -58,7 +58,7 @@ func (b *bank) rehearseElection(ctx context.Context) error {
 	}
 	// A bank that cannot do this shows it in the measurement.
 	_ = b.setLive(ctx, b.clusters[0][b.leader(0)], false)
-	_ = b.sendRoster(ctx, false)
+	_ = b.sendLiveList(ctx, false)
 	_ = b.awaitLeaders(ctx)
 	return b.reset(ctx)
 }
@@ -100,17 +100,17 @@ func (b *bank) working() (clusters []int) {
 	return clusters
 }
 
-// sendRoster tells the live nodes who they are. The first of each unled cluster stands in for its leader.
-func (b *bank) sendRoster(ctx context.Context, beginsSet bool, unled ...int) error {
-	roster := &pb.Roster{BeginsSet: beginsSet}
+// sendLiveList tells the live nodes who they are. The first of each unled cluster stands in for its leader.
+func (b *bank) sendLiveList(ctx context.Context, beginsSet bool, unled ...int) error {
+	liveList := &pb.Roster{BeginsSet: beginsSet}
 	for c := range b.clusters {
 		live := b.liveIDs(c)
-		roster.Live = append(roster.Live, live...)
+		liveList.Live = append(liveList.Live, live...)
 		if slices.Contains(unled, c) {
-			roster.StandIns = append(roster.StandIns, live[0])
+			liveList.StandIns = append(liveList.StandIns, live[0])
 		}
 	}
-	return b.control.SendRoster(ctx, roster.Live, roster)
+	return b.control.SendLiveList(ctx, liveList.Live, liveList)
 }
 
 // awaitLeaders waits until every cluster with a majority has a leader, or the proxy turns out to be in their way. Some
@@ -122,7 +122,7 @@ func (b *bank) awaitLeaders(ctx context.Context) error {
 		Timeout:         leaderTimeout,
 		PossibleLeaders: b.able,
 		AfterFailedPoll: func(ctx context.Context, missing []int) { nudges.IfDue(func() { b.unreadable(ctx, missing) }) },
-		NameStandIns:    func(ctx context.Context, missing []int) error { return b.sendRoster(ctx, false, missing...) },
+		NameStandIns:    func(ctx context.Context, missing []int) error { return b.sendLiveList(ctx, false, missing...) },
 		Await: func(ctx context.Context, timeout time.Duration, poll readiness.Poll) string {
 			return readiness.Until(ctx, progress.Limits{WithoutProgress: timeout, Total: timeout}, func(ctx context.Context) (bool, string) {
 				done, missing := poll(ctx)

@@ -139,7 +139,7 @@ func (n *nemesis) execute(ctx context.Context, i int) error {
 	if b.control.ElectsOnlyOnTransfer {
 		unled = b.working()
 	}
-	return b.sendRoster(ctx, false, unled...)
+	return b.sendLiveList(ctx, false, unled...)
 }
 
 // target returns the node of an event. A role fails the node that has it now, and recovers that same node.

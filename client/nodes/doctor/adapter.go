@@ -78,11 +78,11 @@ func (s *suite) setLive(ctx context.Context, live bool, nodes ...*node) error {
 		return err
 	}
 	s.standIns = nil
-	return s.sendRoster(ctx, &pb.Roster{BeginsSet: true})
+	return s.sendLiveList(ctx, &pb.Roster{BeginsSet: true})
 }
 
-// sendRoster adds the live nodes to a roster, and sends it to them.
-func (s *suite) sendRoster(ctx context.Context, roster *pb.Roster) error {
-	roster.Live = idsOf(slices.DeleteFunc(slices.Clone(s.nodes), func(n *node) bool { return !n.live.Load() }))
-	return s.control.SendRoster(ctx, roster.Live, roster)
+// sendLiveList adds the live nodes to a live list, and sends it to them.
+func (s *suite) sendLiveList(ctx context.Context, liveList *pb.Roster) error {
+	liveList.Live = idsOf(slices.DeleteFunc(slices.Clone(s.nodes), func(n *node) bool { return !n.live.Load() }))
+	return s.control.SendLiveList(ctx, liveList.Live, liveList)
 }

@@ -197,7 +197,7 @@ func (s *suite) leader(ctx context.Context, among []*node) (*node, error) {
 		},
 		NameStandIns: func(ctx context.Context, _ []int) error {
 			s.standIns = append(s.standIns, among[0].id)
-			return s.sendRoster(ctx, &pb.Roster{StandIns: s.standIns})
+			return s.sendLiveList(ctx, &pb.Roster{StandIns: s.standIns})
 		},
 	})
 	if err := s.orWatch(ctx, err, poll); err != nil {

@@ -76,7 +76,7 @@ type suite struct {
 	transfersFail bool   // a first transfer did not commit
 
 	control  *readiness.Bank
-	standIns []string // as in the last roster
+	standIns []string // as in the last live list
 }
 
 // scenario is a sequence of calls that yields the results of several probes.

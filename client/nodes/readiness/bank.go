@@ -25,7 +25,7 @@ import (
 )
 
 // ResetTimeout limits the slow calls: Configure and Reset, which replace the data on disk, and the call that sends a
-// roster (the list of live nodes), at which an adapter may begin a set. An adapter is a program in front of a student's
+// list of the live nodes, at which an adapter may begin a set. An adapter is a program in front of a student's
 // node that translates paxbank's calls.
 const ResetTimeout = 30 * time.Second
 
@@ -45,7 +45,7 @@ type Bank struct {
 
 	// Begun is the last epoch that some node may have been reset to. It is 0 while the bank is untouched.
 	Begun uint64
-	// BehindAdapter is set once a node has asked for a roster, which is the list of the live nodes. Adapters do that.
+	// BehindAdapter is set once a node has asked for the list of the live nodes. Adapters do that.
 	BehindAdapter atomic.Bool
 	// HadLeader is set once some cluster has had a leader.
 	HadLeader atomic.Bool
@@ -125,16 +125,16 @@ func (b *Bank) SetLive(ctx context.Context, id string, live bool) error {
 	return nil
 }
 
-// SendRoster tells some connected nodes which nodes are live. It does nothing unless the bank has asked for that. In
+// SendLiveList tells some connected nodes which nodes are live. It does nothing unless the bank has asked for that. In
 // many course projects the client sends such a list, and the nodes rely on it.
-func (b *Bank) SendRoster(ctx context.Context, to []string, roster *pb.Roster) error {
+func (b *Bank) SendLiveList(ctx context.Context, to []string, liveList *pb.Roster) error {
 	if !b.BehindAdapter.Load() {
 		return nil
 	}
 
-	b.noteStandIns(roster.GetStandIns())
+	b.noteStandIns(liveList.GetStandIns())
 	return forEachNode(ctx, to, ResetTimeout, func(ctx context.Context, _ int, id string) error {
-		if _, err := b.Node(id).SetLive(ctx, &pb.SetLiveRequest{Live: true, Roster: roster}); err != nil {
+		if _, err := b.Node(id).SetLive(ctx, &pb.SetLiveRequest{Live: true, Roster: liveList}); err != nil {
 			return fmt.Errorf("node %s: SetLive with the roster: %w", id, err)
 		}
 		return nil

@@ -74,8 +74,8 @@ func (b *Bank) Release(hosts Restarter, proxied bool) error {
 	if status.Code(reconnectErr) == codes.PermissionDenied {
 		return nil // the nodes have refused the test too, and its error says why
 	}
-	rosterErr := b.SendRoster(ctx, ids, &pb.Roster{Live: ids}) // some banks must be told which nodes are live
-	if err := cmp.Or(unreachableErr, reconnectErr, rosterErr); err != nil {
+	liveListErr := b.SendLiveList(ctx, ids, &pb.Roster{Live: ids}) // some banks must be told which nodes are live
+	if err := cmp.Or(unreachableErr, reconnectErr, liveListErr); err != nil {
 		const message = "not all nodes could be connected again, so restart them before you use the bank: %s"
 		return fmt.Errorf(message, escape.Text(err.Error()))
 	}

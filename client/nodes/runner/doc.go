@@ -27,7 +27,7 @@
 //   - A set is lost once the bank is stuck or a node has crashed. It has no points left, so it ends early.
 //   - Under the strict rules, a bank must elect leaders and bring recovered nodes up to date by itself. Under the
 //     lenient rules (Options.Lenient), it may wait for the next request. The runner then sends reads as prompts.
-//   - An adapter is a program in front of a student's node that translates paxbank's calls. It gets a roster: the list
+//   - An adapter is a program in front of a student's node that translates paxbank's calls. It gets a live list: the list
 //     of live nodes. A stand-in is a node whose adapter passes transfers on although that node does not lead.
 //   - A contact node is the node of a cluster that clients ask first, if the test set names one.
 //   - A node is live unless the set has failed it. A live node is responsive unless it has crashed or gave no status
@@ -59,7 +59,7 @@
 //	stallWatcher      keeps the time since the last progress, and gathers the facts of a stall
 //	recorder          adds events and problems to the record
 //	tracer            fetches the events that the nodes record, for the diagram in the report
-//	roster            tells the adapters which nodes are live
+//	liveListSender    tells the adapters which nodes are live
 //	electionPrompter  makes a bank elect a leader, if it does so only on a request
 //	failoverTimer     measures for how long a cluster is without a leader
 //	poller            polls the nodes until a condition holds

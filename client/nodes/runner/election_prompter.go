@@ -25,16 +25,16 @@ import (
 //	promptIfDue            now and then, while the runner waits for a leader or a lagging node (or promptInBackground)
 //	promptDuringPause      all the time, while the runner itself holds the next command back
 type electionPrompter struct {
-	traits  *bankTraits
-	nodes   *nodeStates
-	items   *itemLocations
-	control *nodeControl
-	session *session.Session
-	record  *recorder
-	limits  *waitLimits
-	probe   *probeReader
-	roster  *roster
-	stalls  *stallWatcher
+	traits   *bankTraits
+	nodes    *nodeStates
+	items    *itemLocations
+	control  *nodeControl
+	session  *session.Session
+	record   *recorder
+	limits   *waitLimits
+	probe    *probeReader
+	liveList *liveListSender
+	stalls   *stallWatcher
 
 	// runningPrompts are the reads of promptAfterLeaderLoss that have not ended.
 	runningPrompts sync.WaitGroup

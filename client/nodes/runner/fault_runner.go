@@ -39,7 +39,7 @@ type faultRunner struct {
 	limits     *waitLimits
 	exits      *exitMonitor
 	responsive *responsiveNodes
-	roster     *roster
+	liveList   *liveListSender
 	prompter   *electionPrompter
 	timer      *failoverTimer
 	latency    *failoverLatency
@@ -73,7 +73,7 @@ func (f *faultRunner) execute(ctx context.Context, position int) {
 	}
 
 	leadersBeforeCut := f.apply(ctx, command) // nil unless the command has cut links
-	f.timeFailoversAndSendRoster(ctx, command.Line)
+	f.timeFailoversAndSendLiveList(ctx, command.Line)
 	f.record.addProblems(f.leaderWaiter.waitForStepDown(ctx))
 
 	// Under the strict rules, a bank must elect a leader by itself, so the next command is sent at once. Under the
@@ -120,13 +120,13 @@ func (f *faultRunner) apply(ctx context.Context, command testset.Command) (leade
 	return nil
 }
 
-// timeFailoversAndSendRoster follows up on the fault command in a line of the test set. It starts to time the
-// failovers, sends reads to trigger elections where that is allowed, and sends the roster to a bank that has asked for
+// timeFailoversAndSendLiveList follows up on the fault command in a line of the test set. It starts to time the
+// failovers, sends reads to trigger elections where that is allowed, and sends the live list to a bank that has asked for
 // it. It is safe to repeat: a cluster whose state has not changed starts no new failover.
-func (f *faultRunner) timeFailoversAndSendRoster(ctx context.Context, line int) {
+func (f *faultRunner) timeFailoversAndSendLiveList(ctx context.Context, line int) {
 	lostLeader := f.timer.startTimingAfterFault(line)
 	f.prompter.promptAfterLeaderLoss(ctx, lostLeader)
-	f.roster.sendAfterFault(ctx, line)
+	f.liveList.sendAfterFault(ctx, line)
 }
 
 // failLeaders executes LF. If a cluster is electing, it first waits for the leader. It skips clusters without a
@@ -157,7 +157,7 @@ func (f *faultRunner) recoverNode(ctx context.Context, command testset.Command) 
 		return
 	}
 
-	f.timeFailoversAndSendRoster(ctx, command.Line) // the cluster may have its majority again
+	f.timeFailoversAndSendLiveList(ctx, command.Line) // the cluster may have its majority again
 
 	// Ask the nodes again that had stopped answering, since waits ignore them. One of them may be the leader with which
 	// the recovered node must catch up.
@@ -201,7 +201,7 @@ func (f *faultRunner) healLinks(ctx context.Context, command testset.Command) {
 	f.proxy.links.Heal(cutByPartition, onlyAt...)
 	f.noteChangedCuts(command)
 
-	f.timeFailoversAndSendRoster(ctx, command.Line)
+	f.timeFailoversAndSendLiveList(ctx, command.Line)
 	f.record.noteExecuted(command, onlyAt, "links healed")
 
 	for _, id := range lists.Filtered(wereOutOfReach, f.nodes.isInReachOfLeader) {

@@ -41,7 +41,7 @@ type midflightRunner struct {
 	limits    *waitLimits
 	display   *progressDisplay
 	exits     *exitMonitor
-	roster    *roster
+	liveList  *liveListSender
 	timer     *failoverTimer
 	latency   *failoverLatency
 	checker   *stuckChecker

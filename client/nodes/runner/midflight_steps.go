@@ -68,7 +68,7 @@ func (m *midflightRunner) runStep(ctx context.Context, command testset.Command) 
 	m.timer.startTimingAfterMidflightFault(command.Line, m.holds.reachesMajority)
 	changesLiveNodes := faults.Does(command.Kind, faults.Switches) // Kill and Restart do
 	if err == nil && changesLiveNodes {
-		m.roster.sendAfterFault(ctx, command.Line)
+		m.liveList.sendAfterFault(ctx, command.Line)
 	}
 }
 

@@ -23,7 +23,7 @@ func (r *Runner) newSetRun(set *record.Set) *setRun {
 
 		record: p.record, display: p.display, stalls: p.stalls, loss: p.loss,
 		limits: p.limits, traits: r.traits, nodes: r.nodes, proxy: r.proxy,
-		exits: p.exits, roster: p.roster, tracer: p.tracer, failoverTimer: p.timer, stuckChecker: p.checker,
+		exits: p.exits, liveList: p.liveList, tracer: p.tracer, failoverTimer: p.timer, stuckChecker: p.checker,
 		finalChecker: p.finalChecker, resolver: p.resolver, idleWaiter: p.idleWaiter, obstacles: p.obstacles,
 		starter: p.starter, ordinary: p.ordinary, midflight: p.midflight, auditor: p.auditor, collector: p.collector,
 		lockChecker: p.lockChecker,
@@ -41,7 +41,7 @@ type setParts struct {
 	exits      *exitMonitor
 	responsive *responsiveNodes
 	probe      *probeReader
-	roster     *roster
+	liveList   *liveListSender
 	prompter   *electionPrompter
 	timer      *failoverTimer
 	latency    *failoverLatency
@@ -133,10 +133,10 @@ func (p *setParts) addRecordingAndLimits(r *Runner, set *record.Set) {
 // time failovers.
 func (p *setParts) addElectionsAndTiming(r *Runner, set *record.Set) {
 	p.probe = &probeReader{set: set, clock: r.clock, items: r.items, control: r.control, session: r.session}
-	p.roster = &roster{nodes: r.nodes, control: r.control, session: r.session, record: p.record}
+	p.liveList = &liveListSender{nodes: r.nodes, control: r.control, session: r.session, record: p.record}
 	p.prompter = &electionPrompter{
 		traits: r.traits, nodes: r.nodes, items: r.items, control: r.control, session: r.session,
-		record: p.record, limits: p.limits, probe: p.probe, roster: p.roster, stalls: p.stalls,
+		record: p.record, limits: p.limits, probe: p.probe, liveList: p.liveList, stalls: p.stalls,
 	}
 	p.timer = &failoverTimer{
 		clock: r.clock, traits: r.traits, nodes: r.nodes, items: r.items, control: r.control,
@@ -282,7 +282,7 @@ func (p *setParts) addFaults(r *Runner) {
 	}
 	p.faults = &faultRunner{
 		traits: r.traits, nodes: r.nodes, proxy: r.proxy, control: r.control, session: r.session,
-		record: p.record, limits: p.limits, exits: p.exits, responsive: p.responsive, roster: p.roster,
+		record: p.record, limits: p.limits, exits: p.exits, responsive: p.responsive, liveList: p.liveList,
 		prompter: p.prompter, timer: p.timer, latency: p.latency, leaderWaiter: p.leaderWaiter,
 		idleWaiter: p.idleWaiter, catchUp: p.catchUp, resolver: p.resolver, switcher: p.switcher, resharder: resharder,
 	}
@@ -300,7 +300,7 @@ func (p *setParts) addSteps(r *Runner, set *record.Set) {
 		continuesPreviousSet: r.options.KeepState && r.hasRunSet,
 
 		traits: r.traits, nodes: r.nodes, items: r.items, proxy: r.proxy, control: r.control, session: r.session,
-		record: p.record, limits: p.limits, display: p.display, roster: p.roster, prompter: p.prompter, timer: p.timer,
+		record: p.record, limits: p.limits, display: p.display, liveList: p.liveList, prompter: p.prompter, timer: p.timer,
 		resetter: resetter, restarter: p.restarter, leaderWaiter: p.leaderWaiter, idleWaiter: p.idleWaiter,
 		resolver: p.resolver, unknown: r.unknownCalls, keptBalances: r.keptBalances, lockHolds: r.lockHolds,
 		locks: r.locks, exits: p.exits, stalls: p.stalls, loss: p.loss,
@@ -384,7 +384,7 @@ func (p *setParts) addMidflight(r *Runner, set *record.Set) {
 		skipsMissedSteps: skipsMissedSteps,
 
 		traits: r.traits, nodes: r.nodes, proxy: r.proxy, record: p.record, limits: p.limits, display: p.display,
-		exits: p.exits, roster: p.roster, timer: p.timer, latency: p.latency, checker: p.checker,
+		exits: p.exits, liveList: p.liveList, timer: p.timer, latency: p.latency, checker: p.checker,
 		obstacles: p.obstacles, resolver: p.resolver, leaderWaiter: p.leaderWaiter, idleWaiter: p.idleWaiter,
 		batches: p.batches, ordinaryFaults: p.faults, phase: phase, holds: holds, roles: roles, injector: injector,
 		waiter: waiter, sender: sender, resender: resender, warmUp: warmUp, loss: p.loss,

@@ -14,17 +14,17 @@ import (
 type setRun struct {
 	isFirstSet bool
 
-	record  *recorder
-	display *progressDisplay
-	stalls  *stallWatcher
-	loss    *setLoss
-	limits  *waitLimits
-	traits  *bankTraits
-	nodes   *nodeStates
-	proxy   *proxy
-	exits   *exitMonitor
-	roster  *roster
-	tracer  *tracer
+	record   *recorder
+	display  *progressDisplay
+	stalls   *stallWatcher
+	loss     *setLoss
+	limits   *waitLimits
+	traits   *bankTraits
+	nodes    *nodeStates
+	proxy    *proxy
+	exits    *exitMonitor
+	liveList *liveListSender
+	tracer   *tracer
 
 	failoverTimer *failoverTimer
 	stuckChecker  *stuckChecker
@@ -48,7 +48,7 @@ func (s *setRun) prepareAndRunCommands(ctx context.Context) {
 	s.tracer.startRecordingEvents(ctx, s.nodes.ids) // for the diagram in the report
 
 	// The test set may name the node of each cluster that clients ask first.
-	s.roster.sendClientsToContactNodes()
+	s.liveList.sendClientsToContactNodes()
 
 	s.runCommands(ctx)
 }

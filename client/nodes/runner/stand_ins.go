@@ -25,12 +25,12 @@ func (p *electionPrompter) nameStandIns(ctx context.Context, clusters []int) err
 		candidates := p.nodes.nodesWithMajority(cluster)
 
 		// If the test set names a node that clients contact, that node is the stand-in. Otherwise the first one is.
-		contactPosition := slices.Index(candidates, p.roster.contactIn(cluster))
+		contactPosition := slices.Index(candidates, p.liveList.contactIn(cluster))
 		standIn := candidates[max(contactPosition, 0)]
 
 		standIns = append(standIns, standIn)
 		p.record.note(noLine, "%s has no leader: requests go to %s first, and may start an election",
 			p.nodes.clusterID(cluster), standIn)
 	}
-	return p.roster.send(ctx, &pb.Roster{StandIns: standIns})
+	return p.liveList.send(ctx, &pb.Roster{StandIns: standIns})
 }

@@ -32,7 +32,7 @@ type starter struct {
 	record   *recorder
 	limits   *waitLimits
 	display  *progressDisplay
-	roster   *roster
+	liveList *liveListSender
 	prompter *electionPrompter
 	timer    *failoverTimer
 
@@ -227,7 +227,7 @@ func (s *starter) connectLiveNodes(ctx context.Context) error {
 	}
 
 	s.record.note(set.Set.Line, "live: %s", strings.Join(set.Live, " "))
-	return s.roster.sendAtStartOfSet(ctx)
+	return s.liveList.sendAtStartOfSet(ctx)
 }
 
 // setLive connects or disconnects some nodes, all at the same time.

@@ -45,7 +45,7 @@ type habits struct {
 	oneWay bool // a leader needs only its own calls, since their answers arrive
 	// streams: two nodes talk over one stream, which the one with the lower number opens, as in the reference server.
 	streams bool
-	// adapter: the nodes ask for the roster, as those behind an adapter do.
+	// adapter: the nodes ask for the live list, as those behind an adapter do.
 	adapter bool
 	// resolves and plans: the nodes offer the optional calls Resolve and Plan.
 	resolves, plans bool

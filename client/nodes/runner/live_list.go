@@ -9,12 +9,12 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
-// roster tells the adapters which nodes are live, and which nodes clients contact.
+// liveListSender tells the adapters which nodes are live, and which nodes clients contact.
 //
 // Many course projects have a driver that reads these two lists from the test set and passes them to the nodes. An
 // adapter, which is a program in front of a student's node that translates paxbank's calls, takes the place of that
-// driver, so it asks paxbank for them. Nodes that do not ask get no roster.
-type roster struct {
+// driver, so it asks paxbank for them. Nodes that do not ask get no liveListSender.
+type liveListSender struct {
 	nodes   *nodeStates
 	control *nodeControl
 	session *session.Session
@@ -23,13 +23,13 @@ type roster struct {
 
 // sendAtStartOfSet tells the connected nodes that a set begins, and which nodes are live. It sends nothing unless the
 // bank has asked for such lists.
-func (r *roster) sendAtStartOfSet(ctx context.Context) error {
+func (r *liveListSender) sendAtStartOfSet(ctx context.Context) error {
 	return r.send(ctx, &pb.Roster{BeginsSet: true})
 }
 
 // sendAfterFault tells the connected nodes which nodes are live after the fault command in a line of the test set, if
 // the bank has asked for such lists. An error is only noted in the record.
-func (r *roster) sendAfterFault(ctx context.Context, line int) {
+func (r *liveListSender) sendAfterFault(ctx context.Context, line int) {
 	err := r.send(ctx, &pb.Roster{})
 	if err != nil {
 		// This is only a note. If the node stays silent, the next command or wait shows it.
@@ -39,7 +39,7 @@ func (r *roster) sendAfterFault(ctx context.Context, line int) {
 
 // send fills a message with the live nodes and the nodes that clients ask first, and sends it to every node that is
 // connected and running. It sends nothing unless the bank has asked for such lists.
-func (r *roster) send(ctx context.Context, message *pb.Roster) error {
+func (r *liveListSender) send(ctx context.Context, message *pb.Roster) error {
 	message.Live = r.nodes.nodesThatClientsShouldAsk()
 	message.Contacts = r.contacts()
 
@@ -47,11 +47,11 @@ func (r *roster) send(ctx context.Context, message *pb.Roster) error {
 		connected := r.nodes.live[id] || r.nodes.cutOff[id]
 		return connected && !r.nodes.exited[id] && !r.nodes.frozen[id]
 	})
-	return readableError(r.control.bank.SendRoster(ctx, recipients, message))
+	return readableError(r.control.bank.SendLiveList(ctx, recipients, message))
 }
 
 // contacts returns the nodes that clients contact first according to the test set: at most one live node per cluster.
-func (r *roster) contacts() (ids []string) {
+func (r *liveListSender) contacts() (ids []string) {
 	for cluster := range r.nodes.topology.Clusters {
 		if id := r.contactIn(cluster); id != "" {
 			ids = append(ids, id)
@@ -61,7 +61,7 @@ func (r *roster) contacts() (ids []string) {
 }
 
 // contactIn returns the live node of a cluster that clients contact first according to the test set, or "".
-func (r *roster) contactIn(cluster int) string {
+func (r *liveListSender) contactIn(cluster int) string {
 	live := r.nodes.liveIn(cluster)
 	for _, id := range r.record.set.Set.Contacts {
 		if slices.Contains(live, id) {
@@ -73,7 +73,7 @@ func (r *roster) contactIn(cluster int) string {
 
 // sendClientsToContactNodes makes the session send the first command of each cluster to its contact node. After that,
 // the session goes to the leader that the answers name.
-func (r *roster) sendClientsToContactNodes() {
+func (r *liveListSender) sendClientsToContactNodes() {
 	contacts := r.contacts()
 	if contacts == nil {
 		return
