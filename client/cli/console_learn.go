@@ -55,7 +55,7 @@ func (c *consoleCommand) run(d *cli) (int, error) {
 	if live {
 		path = c.Output
 	}
-	s, err := d.newSitting(plans[0], c.project(d), keyboard, path, base)
+	s, err := d.newRecorder(plans[0], c.project(d), keyboard, path, base)
 	if err != nil {
 		return result.ExitUsage, &exitError{result.ExitUsage, err}
 	}
@@ -109,7 +109,7 @@ func (c *consoleCommand) hold(ctx context.Context, s *learning) error {
 	return s.Build(ctx)
 }
 
-// finishLive writes the description of a person's sitting.
+// finishLive writes the description of a person's recording.
 func (c *consoleCommand) finishLive(d *cli, s *learning) (int, error) {
 	text, done, err := s.result(d)
 	if err == nil {

@@ -161,7 +161,7 @@ func (x *describing) one(ctx context.Context, name string, later []string) (int,
 	if w.opened.Unproven != nil && x.flags == "" {
 		return x.askForms(ctx, w.opened)
 	}
-	s, err := x.d.newSitting(w.opened.Plan, w.project(), x.keyboard, path, x.flags)
+	s, err := x.d.newRecorder(w.opened.Plan, w.project(), x.keyboard, path, x.flags)
 	if err != nil {
 		return result.ExitUsage, &exitError{result.ExitUsage, err}
 	}
@@ -204,7 +204,7 @@ func (x *describing) saveConfirmed(ctx context.Context, s *learning, opened *gra
 	return result.ExitUnknown, nil
 }
 
-// saveResult saves the description of a person's sitting.
+// saveResult saves the description of a person's recording.
 func (x *describing) saveResult(ctx context.Context, s *learning, opened *grade.Opened) (int, error) {
 	text, done, err := s.result(x.d)
 	if err != nil {
@@ -253,7 +253,7 @@ func (x *describing) askForms(ctx context.Context, opened *grade.Opened) (int, e
 	return x.save(opened, text)
 }
 
-// save writes a description where the suite finds it, and removes the files of the sitting with these endings.
+// save writes a description where the suite finds it, and removes the files of the recording with these endings.
 func (x *describing) save(opened *grade.Opened, text string, done ...string) (int, error) {
 	path := opened.Description
 	if err := replaceDescription(x.d, path, text); err != nil {

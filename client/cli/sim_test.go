@@ -37,10 +37,10 @@ type stepKind func(rng *rand.Rand, mark string) consoleStep
 // drawConsoleHistory uses only some kinds of step, so that these often follow each other.
 func drawConsoleHistory(seed uint64) []consoleStep {
 	mixes := [][]stepKind{
-		{editStep, suiteStep, runStep, runStep, wholeSitting, stoppedSitting, flawedSitting},
-		{stoppedSitting, flawedSitting},
-		{editStep, wholeSitting},
-		{suiteStep, runStep, stoppedSitting},
+		{editStep, suiteStep, runStep, runStep, wholeRecording, stoppedRecording, flawedRecording},
+		{stoppedRecording, flawedRecording},
+		{editStep, wholeRecording},
+		{suiteStep, runStep, stoppedRecording},
 	}
 	rng, kinds := rand.New(rand.NewPCG(seed, 0)), mixes[seed%uint64(len(mixes))]
 	steps := []consoleStep{suiteStep(rng, "")}
@@ -78,17 +78,19 @@ func runStep(rng *rand.Rand, _ string) consoleStep {
 	}}
 }
 
-func wholeSitting(rng *rand.Rand, mark string) consoleStep { return toySitting{mark: mark}.step(rng) }
-
-func stoppedSitting(rng *rand.Rand, mark string) consoleStep {
-	return toySitting{mark: mark, stop: someSignal(rng)}.step(rng)
+func wholeRecording(rng *rand.Rand, mark string) consoleStep {
+	return toyRecorder{mark: mark}.step(rng)
 }
 
-func flawedSitting(rng *rand.Rand, mark string) consoleStep {
-	return toySitting{mark: mark, flaw: oneOf(rng, "no-build", "no-start", "ends-early", "ends-early")}.step(rng)
+func stoppedRecording(rng *rand.Rand, mark string) consoleStep {
+	return toyRecorder{mark: mark, stop: someSignal(rng)}.step(rng)
 }
 
-func (s toySitting) step(rng *rand.Rand) consoleStep {
+func flawedRecording(rng *rand.Rand, mark string) consoleStep {
+	return toyRecorder{mark: mark, flaw: oneOf(rng, "no-build", "no-start", "ends-early", "ends-early")}.step(rng)
+}
+
+func (s toyRecorder) step(rng *rand.Rand) consoleStep {
 	s.start = "sh bank.sh {testset}" + oneOf(rng, "", "", "", "", " other")
 	text := fmt.Sprintf("paxbank describe --start %q, typing %s; flaw %q, signal %d", s.start, s.mark, s.flaw, s.stop)
 	return consoleStep{text, func(w *consoleWorld) { w.describe(s) }}

@@ -190,13 +190,13 @@ func (w *consoleWorld) awaitOrphans() {
 
 func (w *consoleWorld) screen() string { return testenv.ReadFile(w.t, w.dir, "screen") }
 
-// toySitting is one call of describe.
-type toySitting struct {
+// toyRecorder is one call of describe.
+type toyRecorder struct {
 	mark, start, flaw string
 	stop              syscall.Signal
 }
 
-func (w *consoleWorld) describe(s toySitting) {
+func (w *consoleWorld) describe(s toyRecorder) {
 	w.write("ann/flaw", s.flaw)
 	recorded := w.find(descriptionPath+".session", "", markPattern)
 	typed := "go\nshow 11\nshow 12\n" + s.mark + "\n"

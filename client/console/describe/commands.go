@@ -31,8 +31,8 @@ var ErrCommand = errors.New("that answer cannot be used")
 
 var errNoClient = errors.New("a command must start the client")
 
-// completeCommands prepares the commands of a new sitting.
-func (s *Sitting) completeCommands(ctx context.Context) error {
+// completeCommands prepares the commands of a new recording.
+func (s *Recorder) completeCommands(ctx context.Context) error {
 	switch onlyFlags := s.Draft.Base == s.Draft.Flags && s.Draft.Recording == nil; {
 	case s.Draft.given().Start == "":
 		return s.askCommands(ctx)
@@ -44,7 +44,7 @@ func (s *Sitting) completeCommands(ctx context.Context) error {
 
 // askCommands asks for the commands that the draft lacks. A script that answers on a pipe cannot see a suggestion, so
 // its empty answers keep their meaning, and paxbank searches only if they leave the client without a command.
-func (s *Sitting) askCommands(ctx context.Context) error {
+func (s *Recorder) askCommands(ctx context.Context) error {
 	found := finding{recipe: s.usual()}
 	switch {
 	case s.Keyboard.Person && s.MayTry:
@@ -78,14 +78,14 @@ func (s *Sitting) askCommands(ctx context.Context) error {
 }
 
 // correctCommands asks for all commands again.
-func (s *Sitting) correctCommands(ctx context.Context) error {
+func (s *Recorder) correctCommands(ctx context.Context) error {
 	current := recipeOf(s.Draft.given())
 	current.Build = s.buildCommand()
 	return s.ask(ctx, true, true, current)
 }
 
 // ask asks until the answers make a valid description. Scripts rely on the order of the questions.
-func (s *Sitting) ask(ctx context.Context, build, servers bool, suggested recipe.Recipe) error {
+func (s *Recorder) ask(ctx context.Context, build, servers bool, suggested recipe.Recipe) error {
 	var err error
 	one := func(key, question, suggestion string) (answer string) {
 		if err == nil {
@@ -116,7 +116,7 @@ func (s *Sitting) ask(ctx context.Context, build, servers bool, suggested recipe
 }
 
 // askField sets a field. A person is asked again until the answer is valid.
-func (s *Sitting) askField(ctx context.Context, key, question, suggestion string) (string, error) {
+func (s *Recorder) askField(ctx context.Context, key, question, suggestion string) (string, error) {
 	for {
 		answer, err := s.answer(ctx, question, suggestion)
 		if err != nil {
@@ -136,7 +136,7 @@ func (s *Sitting) askField(ctx context.Context, key, question, suggestion string
 }
 
 // answer asks one question. A line such as `@ setup: mkdir data` sets that field, and the question comes again.
-func (s *Sitting) answer(ctx context.Context, question, suggestion string) (string, error) {
+func (s *Recorder) answer(ctx context.Context, question, suggestion string) (string, error) {
 	prompt := fmt.Sprintf("%s [%s]: ", question, escape.Text(suggestion))
 	if s.Keyboard.Person { // a command needs the width of the screen
 		prompt = fmt.Sprintf("%s\n[%s] ", s.Wrap(question+":"), escape.Text(suggestion))
@@ -152,7 +152,7 @@ func (s *Sitting) answer(ctx context.Context, question, suggestion string) (stri
 	return cmp.Or(withNumbered(line, s.numbered()), suggestion), err
 }
 
-func (s *Sitting) readLine(ctx context.Context, prompt string) (string, error) {
+func (s *Recorder) readLine(ctx context.Context, prompt string) (string, error) {
 	line := s.typedAhead
 	if line == nil {
 		return s.Keyboard.Ask(ctx, s.Out, prompt)
@@ -162,7 +162,7 @@ func (s *Sitting) readLine(ctx context.Context, prompt string) (string, error) {
 	return *line, nil
 }
 
-func (s *Sitting) obeyAtQuestion(line string) {
+func (s *Recorder) obeyAtQuestion(line string) {
 	m := fieldChange.FindStringSubmatch(line)
 	switch {
 	case s.browse(s.Out, line):
@@ -176,7 +176,7 @@ func (s *Sitting) obeyAtQuestion(line string) {
 }
 
 // changeField takes `@ key: value`, where a number may stand for a command.
-func (s *Sitting) changeField(key, value string) error {
+func (s *Recorder) changeField(key, value string) error {
 	if slices.Contains([]string{"build", "setup", "process", "servers", "start"}, key) {
 		value = withNumbered(value, s.numbered())
 	}

@@ -21,7 +21,7 @@ var errBack = errors.New("back to the recording")
 
 // ConfirmAlone returns the proposal for the draft's recording that a trial run confirms, or else the most likely one
 // with its fault. It is for lines from a pipe or a file, where nobody can help. The project must have been built.
-func (s *Sitting) ConfirmAlone(ctx context.Context, progress func(string)) (*transcript.Proposal, *transcript.Fault, error) {
+func (s *Recorder) ConfirmAlone(ctx context.Context, progress func(string)) (*transcript.Proposal, *transcript.Fault, error) {
 	all := s.proposals()
 	best := s.closest(all)
 	ordered := slices.Concat(all[best:best+1], all[:best], all[best+1:])
@@ -33,7 +33,7 @@ func (s *Sitting) ConfirmAlone(ctx context.Context, progress func(string)) (*tra
 	return s.confirm(ctx, slices.Insert(ordered, min(2, len(ordered)), untypedKeys...), nil, progress)
 }
 
-func (s *Sitting) confirm(
+func (s *Recorder) confirm(
 	ctx context.Context, proposals []*transcript.Proposal, a *operator.Audience, progress func(string),
 ) (*transcript.Proposal, *transcript.Fault, error) {
 	o := s.Session
@@ -118,7 +118,7 @@ func (t *trials) moveAfter(err error) (move nextMove, decided bool) {
 	return tryAgain, errors.Is(err, operator.ErrChanged)
 }
 
-// run returns nil if the description is confirmed. The sitting has its result then.
+// run returns nil if the description is confirmed. The recording has its result then.
 func (t *trials) run(ctx context.Context) error {
 	g := t.guide
 	if err := errors.Join(g.save(), g.Build(ctx)); err != nil {
@@ -151,7 +151,7 @@ func (t *trials) tryKeys(ctx context.Context) (confirmed bool, err error) {
 
 	candidates := []*transcript.Proposal{g.candidate()}
 	for _, other := range g.proposal.OtherKeys(g.proposals()) {
-		withOther := *g.Sitting
+		withOther := *g.Recorder
 		withOther.proposal = other
 		candidates = append(candidates, withOther.candidate())
 	}
@@ -242,17 +242,17 @@ func guessedCommands(p *transcript.Proposal) (lines string) {
 }
 
 // candidate returns the description that is tried.
-func (s *Sitting) candidate() *transcript.Proposal { return without(s.Unconfirmed(), "confirmed") }
+func (s *Recorder) candidate() *transcript.Proposal { return without(s.Unconfirmed(), "confirmed") }
 
 // accept makes a confirmed proposal the result, without the fields that the person has removed. A pause stays, since it
 // is learned only by a trial run that fails without it.
-func (s *Sitting) accept(p *transcript.Proposal) {
+func (s *Recorder) accept(p *transcript.Proposal) {
 	removed := slices.DeleteFunc(slices.Clone(s.Draft.Removed), func(key string) bool { return key == "ready" })
 	s.confirmed = without(p, removed...)
 }
 
 // slowest returns the longest time that the program has taken for its start or an answer.
-func (s *Sitting) slowest() (longest time.Duration) {
+func (s *Recorder) slowest() (longest time.Duration) {
 	for _, timing := range s.Draft.Recording.Timings {
 		longest = max(longest, timing.Output, timing.Before-timing.Idle)
 	}
@@ -260,7 +260,7 @@ func (s *Sitting) slowest() (longest time.Duration) {
 }
 
 // learnField takes a field that the person's help in a trial run has shown.
-func (s *Sitting) learnField(f transcript.Field) error {
+func (s *Recorder) learnField(f transcript.Field) error {
 	if err := s.Draft.change(f); err != nil {
 		return err
 	}

@@ -1,8 +1,8 @@
 // Package describe learns the description of a console from a person who operates it.
 //
 // paxbank tries the recipes that the project's files suggest. The person accepts or corrects the commands, and then
-// uses the program. After each answer the sitting shows the balances that it has read. Where they are wrong, the
-// person gives an example, and the sitting derives a pattern. Then paxbank operates the program by the description
+// uses the program. After each answer the recording shows the balances that it has read. Where they are wrong, the
+// person gives an example, and the recording derives a pattern. Then paxbank operates the program by the description
 // while the person watches, and helps where it is stuck. A draft is saved after every step.
 //
 //	s := &describe.Sitting{…}

@@ -15,7 +15,7 @@ import (
 	"paxbank/internal/atomicfile"
 )
 
-// The files of a sitting have the path of its description, with these endings.
+// The files of a recording have the path of its description, with these endings.
 const (
 	// DraftEnding has the description so far, for people.
 	DraftEnding = ".draft"
@@ -25,7 +25,7 @@ const (
 
 const schema = "paxbank.sitting/1"
 
-// Draft is what a sitting has come to.
+// Draft is what a recording has come to.
 type Draft struct {
 	Schema string `json:"schema"`
 	// Flags are the fields that the command line gave, and Base those together with what the person said. Both are YAML.
@@ -34,11 +34,11 @@ type Draft struct {
 	// Taught are the patterns of the fields that take a list.
 	Taught    map[string][]string   `json:"taught,omitzero"`
 	Recording *transcript.Recording `json:"recording,omitzero"`
-	// Saved is the description that was saved unconfirmed. The next sitting begins with its trial run.
+	// Saved is the description that was saved unconfirmed. The next recording begins with its trial run.
 	Saved string `json:"saved,omitzero"`
-	// Written is what the sitting has last put into the file with DraftEnding. Anything else there is a person's.
+	// Written is what the recording has last put into the file with DraftEnding. Anything else there is a person's.
 	Written string `json:"written,omitzero"`
-	// Aside: the sitting was set aside, and has only Written.
+	// Aside: the recording was set aside, and has only Written.
 	Aside bool `json:"aside,omitzero"`
 	// TestSet is a hash of the test set that the recording was made with.
 	TestSet string `json:"testset,omitzero"`
@@ -90,7 +90,7 @@ func (d *Draft) Write(description string) error {
 	return WriteFile(description+SessionEnding, string(data))
 }
 
-// RemoveDraft removes the files of a sitting that have these endings.
+// RemoveDraft removes the files of a recording that have these endings.
 func RemoveDraft(description string, endings ...string) (err error) {
 	for _, ending := range endings {
 		if removing := os.Remove(description + ending); !errors.Is(removing, fs.ErrNotExist) {

@@ -51,7 +51,7 @@ func (p *Project) filesWith(text string) []string {
 	return files
 }
 
-func (s *Sitting) list(out io.Writer, files []string) {
+func (s *Recorder) list(out io.Writer, files []string) {
 	if len(files) > maxListedFiles {
 		files = append(files[:maxListedFiles], fmt.Sprintf("and %d more", len(files)-maxListedFiles))
 	}
@@ -59,7 +59,7 @@ func (s *Sitting) list(out io.Writer, files []string) {
 }
 
 // browse obeys `ls TEXT` and `cat FILE`, and reports whether the line was one of these.
-func (s *Sitting) browse(out io.Writer, line string) bool {
+func (s *Recorder) browse(out io.Writer, line string) bool {
 	command, name, _ := strings.Cut(line, " ")
 	name = strings.TrimPrefix(strings.TrimSpace(name), "./")
 	files := s.filesWith(name)

@@ -87,7 +87,7 @@ func withoutGradle(
 }
 
 // replaceGradleTasks changes the commands that were just given. A person who gives them again keeps them.
-func (s *Sitting) replaceGradleTasks() error {
+func (s *Recorder) replaceGradleTasks() error {
 	replaced, err := s.Draft.replaceGradleTasks(s.buildCommand(), s.Session.Topology)
 	if replaced {
 		s.say(s.Out, "Gradle would compile at every start, so paxbank starts the Java command of each task directly.")

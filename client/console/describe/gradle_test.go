@@ -27,7 +27,7 @@ func TestWhichGradleCommandsAreReplaced(t *testing.T) {
 		{"gradle clean run", "", 0},
 	} {
 		flags := "start: ./client\nservers: {ready: 5s, start: " + operator.Quoted(c.command) + "}\n"
-		s := &Sitting{Draft: &Draft{Base: flags, Flags: flags}, Keyboard: operator.NewKeyboard(nil, true),
+		s := &Recorder{Draft: &Draft{Base: flags, Flags: flags}, Keyboard: operator.NewKeyboard(nil, true),
 			Out: io.Discard, Wrap: strings.Clone}
 		err := s.completeCommands(t.Context())
 		got := s.Draft.given()
@@ -40,7 +40,7 @@ func TestWhichGradleCommandsAreReplaced(t *testing.T) {
 
 func TestGradleIsBypassedForTheCommandsOfFlags(t *testing.T) {
 	const flags = "start: gradle run\nservers: gradle node{number}\n"
-	s := &Sitting{Draft: &Draft{Flags: flags, Base: flags}, Out: io.Discard, Wrap: strings.Clone}
+	s := &Recorder{Draft: &Draft{Flags: flags, Base: flags}, Out: io.Discard, Wrap: strings.Clone}
 	if err := s.completeCommands(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -65,7 +65,7 @@ func TestGradleTasksStartWithoutGradle(t *testing.T) {
 		"src/main/java/A.java": `class A { public static void main(String[] a) {
 			System.out.print(a[0] + System.getenv().getOrDefault("MARK", " ")); } }`,
 	})
-	s := &Sitting{Draft: &Draft{Base: "start: gradle run --args=given\nservers: gradle node -Pfile={testset}\n"},
+	s := &Recorder{Draft: &Draft{Base: "start: gradle run --args=given\nservers: gradle node -Pfile={testset}\n"},
 		Out: io.Discard, Wrap: strings.Clone}
 	if err := s.replaceGradleTasks(); err != nil {
 		t.Fatal(err)

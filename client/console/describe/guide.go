@@ -42,7 +42,7 @@ To type into a server, begin the line with its name: @n1 PrintDB`
 
 // guide shows what is read of a session, and takes the person's corrections.
 type guide struct {
-	*Sitting
+	*Recorder
 	interrupted <-chan struct{}
 	offer       *transcript.Offer // or nil
 	hinted      map[string]bool   // what was said once

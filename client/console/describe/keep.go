@@ -35,8 +35,8 @@ func personsFile(path string) userfile.File {
 	}}
 }
 
-// SetAside makes the next sitting of a description begin anew. A recording stays, in a copy. Of the draft only Written
-// stays, by which the next sitting tells whether a person has edited the file.
+// SetAside makes the next recording of a description begin anew. A recording stays, in a copy. Of the draft only Written
+// stays, by which the next recording tells whether a person has edited the file.
 func SetAside(description string) error {
 	d, _ := ReadDraft(description)
 	if d == nil || d.typed() != nil { // also one that cannot be read
@@ -50,7 +50,7 @@ func SetAside(description string) error {
 	return (&Draft{Written: d.Written, Aside: true}).Write(description)
 }
 
-func (s *Sitting) setAside() error {
+func (s *Recorder) setAside() error {
 	if s.Path == "" {
 		return nil
 	}
@@ -59,7 +59,7 @@ func (s *Sitting) setAside() error {
 
 // Resume goes on from the draft beside the description, unless the flags give other fields than they did then.
 // hidesSets: what was typed for another test set may have hidden commands, and is not typed again.
-func (s *Sitting) Resume(hidesSets bool) error {
+func (s *Recorder) Resume(hidesSets bool) error {
 	testSet := fmt.Sprintf("%x", sha256.Sum256(s.Session.TestSet))
 	s.Draft.TestSet = testSet
 	if s.Path == "" {
@@ -88,8 +88,8 @@ func (s *Sitting) Resume(hidesSets bool) error {
 	return err
 }
 
-// FromSaved gives a sitting the fields of its saved description, unless the flags or a draft say how the program starts.
-func (s *Sitting) FromSaved() {
+// FromSaved gives a recording the fields of its saved description, unless the flags or a draft say how the program starts.
+func (s *Recorder) FromSaved() {
 	saved, _ := os.ReadFile(s.Path) // it need not exist
 	if len(saved) == 0 || s.Draft.given().Start != "" {
 		return
@@ -109,7 +109,7 @@ func (s *Sitting) FromSaved() {
 }
 
 // SaveDraft saves the draft, and a text as the description so far.
-func (s *Sitting) SaveDraft(text string) error {
+func (s *Recorder) SaveDraft(text string) error {
 	if s.Path == "" {
 		return nil
 	}

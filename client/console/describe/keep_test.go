@@ -26,7 +26,7 @@ func TestEveryEarlierDescriptionStays(t *testing.T) {
 	}
 }
 
-func TestNewSittingKeepsEarlierWork(t *testing.T) {
+func TestNewRecordingKeepsEarlierWork(t *testing.T) {
 	for name, c := range map[string]struct {
 		flags              string
 		hidesSets, resumes bool
@@ -37,7 +37,7 @@ func TestNewSittingKeepsEarlierWork(t *testing.T) {
 	} {
 		path := filepath.Join(t.TempDir(), "ann.yaml")
 		earlier := &Draft{Recording: &transcript.Recording{Typed: []transcript.Typed{{Line: "show 1717"}}}}
-		s := &Sitting{Draft: &Draft{Flags: c.flags}, Path: path, Out: io.Discard, Wrap: strings.Clone}
+		s := &Recorder{Draft: &Draft{Flags: c.flags}, Path: path, Out: io.Discard, Wrap: strings.Clone}
 		err := errors.Join(earlier.Write(path), WriteFile(path+DraftEnding, "edited"), s.Resume(c.hidesSets), s.save())
 		if resumes := s.Draft.typed() != nil; err != nil || resumes != c.resumes {
 			t.Errorf("%s: types %q again: %v", name, s.Draft.typed(), err)
@@ -56,8 +56,8 @@ func TestOnlyAnEditedDraftIsCalledEdited(t *testing.T) {
 	for _, found := range []string{written, "start: other\n"} {
 		var out strings.Builder
 		path := filepath.Join(t.TempDir(), "ann.yaml")
-		failed := &Sitting{Draft: &Draft{Base: written}, Path: path, Out: &out, Wrap: strings.Clone}
-		next := &Sitting{Draft: &Draft{}, Path: path, Out: &out, Wrap: strings.Clone}
+		failed := &Recorder{Draft: &Draft{Base: written}, Path: path, Out: &out, Wrap: strings.Clone}
+		next := &Recorder{Draft: &Draft{}, Path: path, Out: &out, Wrap: strings.Clone}
 		err := errors.Join(failed.save(), SetAside(path), WriteFile(path+DraftEnding, found), next.Resume(false), next.save())
 
 		saysEdited, goesOn := strings.Contains(out.String(), "edited"), strings.Contains(out.String(), "Going on")
@@ -68,13 +68,13 @@ func TestOnlyAnEditedDraftIsCalledEdited(t *testing.T) {
 }
 
 // testdata/released.yaml.session was written by 0.5.0, which left its replays to the next grading.
-func TestSittingOfTheReleaseGoesOnWithItsTry(t *testing.T) {
+func TestRecordingOfTheReleaseGoesOnWithItsTry(t *testing.T) {
 	released, err := ReadDraft("testdata/released.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
 	f := newFixture(t)
-	s := &Sitting{Draft: &Draft{}, Path: f.path, Keyboard: operator.NewKeyboard(nil, true),
+	s := &Recorder{Draft: &Draft{}, Path: f.path, Keyboard: operator.NewKeyboard(nil, true),
 		Out: io.Discard, Wrap: strings.Clone}
 	if err := errors.Join(released.Write(f.path), WriteFile(f.path, released.Saved), s.Resume(false)); err != nil {
 		t.Fatal(err)
@@ -100,7 +100,7 @@ func TestRecordingGetsACopyUnlessItIsContinued(t *testing.T) {
 	}
 }
 
-func TestSittingGoesOnFromASavedDescription(t *testing.T) {
+func TestRecordingGoesOnFromASavedDescription(t *testing.T) {
 	const saved = "start: ./bank {testset}\nask: [db]\n"
 	for flags, want := range map[string]string{
 		"":                 saved,
@@ -108,7 +108,7 @@ func TestSittingGoesOnFromASavedDescription(t *testing.T) {
 		"start: ./other\n": "start: ./other\n",
 	} {
 		path := filepath.Join(t.TempDir(), "ann.yaml")
-		s := &Sitting{Draft: &Draft{Flags: flags, Base: flags}, Path: path, Out: io.Discard, Wrap: strings.Clone}
+		s := &Recorder{Draft: &Draft{Flags: flags, Base: flags}, Path: path, Out: io.Discard, Wrap: strings.Clone}
 		if err := WriteFile(path, saved+"confirmed: no\n"); err != nil {
 			t.Fatal(err)
 		}

@@ -21,7 +21,7 @@ func (p *Project) numbered() []string {
 }
 
 // showProject shows what helps a person to find the commands.
-func (s *Sitting) showProject() {
+func (s *Recorder) showProject() {
 	if files := s.filesWith(""); len(files) > 0 {
 		s.list(s.Out, files)
 	}

@@ -60,7 +60,7 @@ type finding struct {
 
 // search tries recipes until one works. It changes nothing in the draft. Only a person can let it install a package
 // that paxbank does not know.
-func (s *Sitting) search(ctx context.Context) finding {
+func (s *Recorder) search(ctx context.Context) finding {
 	for approved := []string(nil); ; {
 		found := s.searchWith(ctx, approved)
 		if found.doubtful == nil || !s.Keyboard.Person || ctx.Err() != nil {
@@ -80,7 +80,7 @@ func mayBeForgotten(modules []string) string {
 		"A package of that name could be a stranger's.", strings.Join(modules, ", "), modules[0])
 }
 
-func (s *Sitting) searchWith(ctx context.Context, approved []string) finding {
+func (s *Recorder) searchWith(ctx context.Context, approved []string) finding {
 	search := s.Source.Search(s.known()...)
 	search.Approve(approved)
 	r, more := search.Next()
@@ -138,7 +138,7 @@ func (s *Sitting) searchWith(ctx context.Context, approved []string) finding {
 }
 
 // obstacleOf returns the finding of a search in which nothing has worked. last is the recipe that it came to.
-func (s *Sitting) obstacleOf(search *recipe.Search, last recipe.Recipe) finding {
+func (s *Recorder) obstacleOf(search *recipe.Search, last recipe.Recipe) finding {
 	r, failure := search.Obstacle()
 	if failure.Err == nil {
 		r = last
@@ -148,7 +148,7 @@ func (s *Sitting) obstacleOf(search *recipe.Search, last recipe.Recipe) finding 
 
 // simplest returns a recipe that has worked, without its servers if the client brings up as many by itself. Both sets
 // would run side by side where servers can share a port.
-func (s *Sitting) simplest(ctx context.Context, r recipe.Recipe, with outcome) recipe.Recipe {
+func (s *Recorder) simplest(ctx context.Context, r recipe.Recipe, with outcome) recipe.Recipe {
 	s.say(s.Out, "   This works so far: %s, and the client waits for input.", with.bank.Sight)
 	defer fmt.Fprintln(s.Out)
 
@@ -169,7 +169,7 @@ func (s *Sitting) simplest(ctx context.Context, r recipe.Recipe, with outcome) r
 	return r
 }
 
-func (s *Sitting) showObstacle(f finding) {
+func (s *Recorder) showObstacle(f finding) {
 	if f.obstacle == nil {
 		return
 	}
@@ -186,13 +186,13 @@ func (s *Sitting) showObstacle(f finding) {
 }
 
 // usual returns the commands that the suite or the project's paxbank.yaml have.
-func (s *Sitting) usual() recipe.Recipe {
+func (s *Recorder) usual() recipe.Recipe {
 	r := recipeOf(cmp.Or(s.Known, &transcript.Console{}))
 	r.Build = s.UsualBuild
 	return r
 }
 
-func (s *Sitting) known() []recipe.Recipe {
+func (s *Recorder) known() []recipe.Recipe {
 	if r := s.usual(); r.Start != "" {
 		return []recipe.Recipe{r}
 	}
@@ -207,7 +207,7 @@ func recipeOf(c *transcript.Console) recipe.Recipe {
 
 // withGiven returns a recipe in which the commands that were given replace the guesses. A description without a
 // build is graded with the usual one, so it is tried with that.
-func (s *Sitting) withGiven(r recipe.Recipe) recipe.Recipe {
+func (s *Recorder) withGiven(r recipe.Recipe) recipe.Recipe {
 	given := recipeOf(s.Draft.given())
 	r.Build = cmp.Or(given.Build, r.Build, s.UsualBuild)
 	r.Servers, r.TestSet = cmp.Or(given.Servers, r.Servers), cmp.Or(given.TestSet, r.TestSet)
@@ -215,7 +215,7 @@ func (s *Sitting) withGiven(r recipe.Recipe) recipe.Recipe {
 }
 
 // stopAtEndOfInput calls stop at a person's Ctrl-D. A line that they type instead answers the first question.
-func (s *Sitting) stopAtEndOfInput(ctx context.Context, stop func()) (end func()) {
+func (s *Recorder) stopAtEndOfInput(ctx context.Context, stop func()) (end func()) {
 	if !s.Keyboard.Person {
 		return stop
 	}
@@ -236,7 +236,7 @@ func (s *Sitting) stopAtEndOfInput(ctx context.Context, stop func()) (end func()
 }
 
 // showRecipe prints the commands of a recipe that differ from those of the last.
-func (s *Sitting) showRecipe(r, last recipe.Recipe) {
+func (s *Recorder) showRecipe(r, last recipe.Recipe) {
 	show := func(label string, commands, before []string) {
 		if !slices.Equal(commands, before) {
 			fmt.Fprintf(s.Out, "   %-8s %s\n", label, escape.Text(cmp.Or(strings.Join(commands, "; "), "none")))
@@ -257,7 +257,7 @@ type outcome struct {
 
 // try returns no failure if a recipe builds, its servers come up, and its client waits for input. A recipe without
 // Start is only built, as it would be for the command client.
-func (s *Sitting) try(ctx context.Context, r recipe.Recipe, client string) (seen outcome, _ *recipe.Failure) {
+func (s *Recorder) try(ctx context.Context, r recipe.Recipe, client string) (seen outcome, _ *recipe.Failure) {
 	d, whole := &Draft{Base: s.Draft.Base}, r
 	whole.Start = client
 	err := d.take(whole)
@@ -288,7 +288,7 @@ func (s *Sitting) try(ctx context.Context, r recipe.Recipe, client string) (seen
 	return seen, failure
 }
 
-func (s *Sitting) tryOut(ctx context.Context, o operator.Options) (Bank, error) {
+func (s *Recorder) tryOut(ctx context.Context, o operator.Options) (Bank, error) {
 	o.Logs = s.newLogs()
 	if o.Progress != nil {
 		o.Progress("starting")
@@ -298,7 +298,7 @@ func (s *Sitting) tryOut(ctx context.Context, o operator.Options) (Bank, error) 
 }
 
 // newLogs returns the directory for the logs of one build or one start.
-func (s *Sitting) newLogs() string {
+func (s *Recorder) newLogs() string {
 	s.logs++
 	return filepath.Join(s.Session.Logs, fmt.Sprintf("try-%d", s.logs))
 }
@@ -361,7 +361,7 @@ func inShort(err error) string {
 }
 
 // showFailure leaves quoted lines and paths whole, so that they can be copied.
-func (s *Sitting) showFailure(err error) {
+func (s *Recorder) showFailure(err error) {
 	s.keepLogsOf(err)
 	for line := range strings.SplitSeq(escape.Text(err.Error()), "\n") {
 		if !strings.HasPrefix(line, " ") && !strings.Contains(line, s.Session.Logs) {
@@ -372,14 +372,14 @@ func (s *Sitting) showFailure(err error) {
 	fmt.Fprintln(s.Out)
 }
 
-// keepLogsOf lets the logs stay after the sitting if an error has the path of one.
-func (s *Sitting) keepLogsOf(err error) {
+// keepLogsOf lets the logs stay after the recording if an error has the path of one.
+func (s *Recorder) keepLogsOf(err error) {
 	s.NamesLogs = s.NamesLogs || strings.Contains(err.Error(), s.Session.Logs)
 }
 
 // explainStart returns a better error for a program that has ended before anything was typed. It starts the program
 // once more, since the files of a recording are gone with it.
-func (s *Sitting) explainStart(ctx context.Context, o operator.Options, err error) error {
+func (s *Recorder) explainStart(ctx context.Context, o operator.Options, err error) error {
 	_, again := s.tryOut(ctx, o)
 	f, failedAgain := errors.AsType[*Failure](again)
 	if !failedAgain || f.NoServers || operator.NamesMissingPackages(err) {

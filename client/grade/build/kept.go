@@ -13,7 +13,7 @@ import (
 	"paxbank/client/support/sandbox"
 )
 
-// A sitting, the grading and later gradings of a submission share one build. It is archived as soon as it has ended,
+// A recording, the grading and later gradings of a submission share one build. It is archived as soon as it has ended,
 // before any program gets a test set. Keeping only saves time: where it fails, the submission is built again.
 
 // keptBuild is what an archive has besides the files of the copy.

@@ -55,7 +55,7 @@ func (k *keeper) must(err error) {
 	}
 }
 
-// expect builds a copy, checks whether its command has run, and then writes to it as a sitting does.
+// expect builds a copy, checks whether its command has run, and then writes to it as a recording does.
 func (k *keeper) expect(runs bool, when string) {
 	k.Helper()
 	c := k.Copy

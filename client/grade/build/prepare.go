@@ -59,10 +59,10 @@ func (c *Copy) adopt(env deps.Environment) {
 
 // startText has the commands that start the copy.
 func (c *Copy) startText() string {
-	return startsOf(c.Commands.Node) + "\n" + startsOf(c.Commands.Console) // a sitting has its draft in Node
+	return startsOf(c.Commands.Node) + "\n" + startsOf(c.Commands.Console) // a recording has its draft in Node
 }
 
-// startsOf returns what starts the processes of a description, and any other text as it is. The fields that a sitting
+// startsOf returns what starts the processes of a description, and any other text as it is. The fields that a recording
 // learns are left out, or a word in one could pass for a folder of the project and cause a new build.
 func startsOf(text string) string {
 	c, err := transcript.ParseConsole("", []byte(text))

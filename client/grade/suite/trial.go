@@ -6,7 +6,7 @@ import (
 	"paxbank/client/input/plan"
 )
 
-// Trial is the part of a section that is graded at the end of a sitting.
+// Trial is the part of a section that is graded at the end of a recording.
 type Trial struct {
 	// Hidden: students may not see the section, so a calibration stands in for its sets.
 	Hidden bool

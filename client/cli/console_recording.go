@@ -18,9 +18,9 @@ import (
 	"paxbank/client/support/textfmt"
 )
 
-// learning is a sitting of `console --learn` or `describe`, with its temporary files.
+// learning is a recording of `console --learn` or `describe`, with its temporary files.
 type learning struct {
-	*describe.Sitting
+	*describe.Recorder
 	dir      string
 	keepLogs bool
 }
@@ -43,8 +43,8 @@ func replaceDescription(d *cli, path, text string) error {
 	return err
 }
 
-// newSitting returns one that begins with the fields of the flags, and saves its draft beside path.
-func (d *cli) newSitting(p *plan.Plan, project describe.Project, keyboard *operator.Keyboard, path, flags string) (*learning, error) {
+// newRecorder returns one that begins with the fields of the flags, and saves its draft beside path.
+func (d *cli) newRecorder(p *plan.Plan, project describe.Project, keyboard *operator.Keyboard, path, flags string) (*learning, error) {
 	draft := &describe.Draft{Flags: flags, Base: flags}
 	dir, err := os.MkdirTemp("", "paxbank-console-")
 	if err != nil {
@@ -56,11 +56,11 @@ func (d *cli) newSitting(p *plan.Plan, project describe.Project, keyboard *opera
 	session := operator.OptionsFor(p, nil)
 	session.Dir, session.Logs = harness.BankDirs(dir)
 	session.Progress = progressTo(d.stderr)
-	s := &describe.Sitting{
+	s := &describe.Recorder{
 		Project: project, Draft: draft, Path: path, Session: session, Plan: p, Run: printedRun(p, "", ""),
 		Keyboard: keyboard, Out: d.stderr, Wrap: fitting{d.stderr}.Wrap,
 	}
-	return &learning{Sitting: s, dir: dir}, nil
+	return &learning{Recorder: s, dir: dir}, nil
 }
 
 func (l *learning) close(d *cli) {
@@ -73,7 +73,7 @@ func (l *learning) close(d *cli) {
 	}
 }
 
-// failure returns the exit code for a sitting that has ended early.
+// failure returns the exit code for a recording that has ended early.
 func (l *learning) failure(ctx context.Context, d *cli, err error) (int, error) {
 	_, hasCode := errors.AsType[*exitError](err)
 	switch {
@@ -94,7 +94,7 @@ func (l *learning) noteDraft(d *cli) {
 	}
 }
 
-// result returns the description of a person's sitting, and the endings of the files that it replaces. The recording
+// result returns the description of a person's recording, and the endings of the files that it replaces. The recording
 // stays until a trial run has confirmed it.
 func (l *learning) result(d *cli) (text string, done []string, err error) {
 	p, confirmed := l.Result()

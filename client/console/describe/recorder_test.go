@@ -100,7 +100,7 @@ func newFixture(t *testing.T) *fixture {
 }
 
 // hold returns what the person saw.
-func (f *fixture) hold(draft *Draft, script ...[2]string) (*Sitting, string, error) {
+func (f *fixture) hold(draft *Draft, script ...[2]string) (*Recorder, string, error) {
 	ctx, cancel := context.WithCancel(f.Context())
 	defer cancel()
 	p := &person{script: script, typed: make(chan string, len(script)), interrupt: cancel}
@@ -109,7 +109,7 @@ func (f *fixture) hold(draft *Draft, script ...[2]string) (*Sitting, string, err
 	defer time.AfterFunc(hangs, cancel).Stop()
 	top, _ := topology.Uniform(1, max(1, f.nodes), 30, 10)
 	set := &testset.Set{Number: 1, Commands: []testset.Command{{Kind: testset.Transfer, From: 21, To: 22, Amount: 3}}}
-	s := &Sitting{
+	s := &Recorder{
 		Draft: draft, Path: f.path, Keyboard: operator.NewKeyboard(p, true), Out: p, Wrap: func(text string) string { return text },
 		Session: operator.Options{Topology: top, Name: "t.csv", Dir: f.TempDir()},
 		Plan:    &plan.Plan{File: &testset.File{}},
@@ -289,7 +289,7 @@ func TestAPipeGetsASearchOnlyWithoutAClient(t *testing.T) {
 	}
 }
 
-func TestNextSittingGoesOnFromTheDraft(t *testing.T) {
+func TestNextRecordingGoesOnFromTheDraft(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	_, seen, err := f.hold(&Draft{Base: "setup: mkdir data\nstart: sh bank.sh\n"},
@@ -384,7 +384,7 @@ func TestLineThatEndedTheProgramIsNotTypedAgain(t *testing.T) {
 
 func TestOnlyPrintedWordsAfterDoneAreAnExample(t *testing.T) {
 	d := &Draft{Base: "start: ./client\n", Recording: &transcript.Recording{After: "part1: set 1 (of 2) is over\n"}}
-	g := &guide{Sitting: &Sitting{Draft: d}}
+	g := &guide{Recorder: &Recorder{Draft: d}}
 	give := func(key, value string) *transcript.Console {
 		if err := g.field(io.Discard, nil, key, value); !errors.Is(err, operator.ErrChanged) {
 			t.Fatalf("%s: %s: %v", key, value, err)
@@ -419,7 +419,7 @@ func TestWrongBalancesCountAsRead(t *testing.T) {
 	run := &transcript.Run{Sets: []*testset.Set{&file.Sets[0], &file.Sets[1]}, On: []*topology.Topology{top, top}}
 	typed := []transcript.Typed{{Before: "> ", Line: "go"}, {Before: "> ", Line: "b 21"}, {Before: "n1: 7\n> ", Line: "go"}, {Before: "> ", Line: "b 23"}}
 	for after, want := range map[string]bool{"n1: 2\n> ": true, "> ": false} {
-		g := &guide{Sitting: &Sitting{Run: run, Draft: &Draft{}, Wrap: strings.Clone}}
+		g := &guide{Recorder: &Recorder{Run: run, Draft: &Draft{}, Wrap: strings.Clone}}
 		if got := g.MayEnd(io.Discard, &transcript.Recording{Typed: typed, After: after}); got != want {
 			t.Errorf("after %q it may end: %t", after, got)
 		}

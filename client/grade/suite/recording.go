@@ -11,7 +11,7 @@ import (
 	"paxbank/client/input/testset"
 )
 
-// A student may operate a sitting. So it gets only what students may see.
+// A student may operate a recording. So it gets only what students may see.
 
 // Public reports whether students see the commands of the section at once.
 func Public(s *Section) bool { return s.Visible() && s.Commands != CommandsHidden }
@@ -28,7 +28,7 @@ func FitsConsole(s *Section) bool {
 	return !Midflight(s.Generated) && !slices.ContainsFunc(s.Plan.Sets, func(set plan.Set) bool { return set.Midflight() })
 }
 
-// ConsolePlan returns the test set of a sitting: the sets of the first public section that a console can run, and
+// ConsolePlan returns the test set of a recording: the sets of the first public section that a console can run, and
 // nothing else of their file. Without such a section it is a calibration.
 func (s *Suite) ConsolePlan() (*plan.Plan, error) {
 	var hidden *plan.Plan

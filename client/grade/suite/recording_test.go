@@ -12,7 +12,7 @@ import (
 	"paxbank/client/grade/gradetest"
 )
 
-func TestSittingGetsNothingHidden(t *testing.T) {
+func TestRecordingGetsNothingHidden(t *testing.T) {
 	const secret, open = `"(1717, 1818, 3)","[S1, S2, S4, S9]"`, `"(11, 12, 3)","[S1, S2, S4, S9]"`
 	files := map[string]string{
 		"secret.csv": "1," + secret, "open.csv": "1," + open, "rows.csv": "1717,1818,3\n",

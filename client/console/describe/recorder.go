@@ -32,8 +32,8 @@ type Project struct {
 	Build func(ctx context.Context, command, description string) (*sandbox.Policy, error)
 }
 
-// Sitting is one person with one project.
-type Sitting struct {
+// Recorder records how one person operates one project.
+type Recorder struct {
 	Project
 	Draft *Draft
 	// Path is that of the description, beside which the draft is saved. With "" it is not.
@@ -59,13 +59,13 @@ type Sitting struct {
 	confirmed  *transcript.Proposal // by a trial run, or nil
 }
 
-func (s *Sitting) say(out io.Writer, format string, args ...any) {
+func (s *Recorder) say(out io.Writer, format string, args ...any) {
 	fmt.Fprintln(out, s.Wrap(fmt.Sprintf(format, args...)))
 }
 
 // Hold records a session. A person then watches the description being tried. The error is that of ctx after an
 // interrupt.
-func (s *Sitting) Hold(ctx context.Context) error {
+func (s *Recorder) Hold(ctx context.Context) error {
 	if err := s.completeCommands(ctx); err != nil {
 		return err
 	}
@@ -81,7 +81,7 @@ func (s *Sitting) Hold(ctx context.Context) error {
 		if !s.Keyboard.Person || s.proposal.Console.Missing() != "" {
 			return s.save()
 		}
-		g := &guide{Sitting: s, interrupted: ctx.Done()}
+		g := &guide{Recorder: s, interrupted: ctx.Done()}
 		if err := g.confirmInSight(ctx); !errors.Is(err, errBack) {
 			return errors.Join(err, s.save())
 		}
@@ -90,7 +90,7 @@ func (s *Sitting) Hold(ctx context.Context) error {
 }
 
 // operate goes on until the input or the program ends. A person is asked to correct commands that fail.
-func (s *Sitting) operate(ctx context.Context) error {
+func (s *Recorder) operate(ctx context.Context) error {
 	for {
 		err := errors.Join(s.save(), s.Build(ctx))
 		if err == nil {
@@ -115,8 +115,8 @@ func (s *Sitting) operate(ctx context.Context) error {
 	}
 }
 
-// Result returns the description that a person's sitting has come to, and whether a trial run has confirmed it.
-func (s *Sitting) Result() (_ *transcript.Proposal, confirmed bool) {
+// Result returns the description that a person's recording has come to, and whether a trial run has confirmed it.
+func (s *Recorder) Result() (_ *transcript.Proposal, confirmed bool) {
 	if s.confirmed != nil {
 		return s.confirmed, true
 	}
@@ -124,7 +124,7 @@ func (s *Sitting) Result() (_ *transcript.Proposal, confirmed bool) {
 }
 
 // Build builds the project, unless the same command has done so.
-func (s *Sitting) Build(ctx context.Context) (err error) {
+func (s *Recorder) Build(ctx context.Context) (err error) {
 	command := s.buildCommand()
 	if s.built != nil && *s.built == command {
 		return nil
@@ -137,7 +137,7 @@ func (s *Sitting) Build(ctx context.Context) (err error) {
 	return err
 }
 
-func (s *Sitting) build(ctx context.Context, command string, d *Draft) (*sandbox.Policy, error) {
+func (s *Recorder) build(ctx context.Context, command string, d *Draft) (*sandbox.Policy, error) {
 	starts := transcript.WithFields(d.Base, transcript.TextField("build", ""))
 	policy, err := s.Project.Build(ctx, command, starts)
 	if failed, is := errors.AsType[*FailedBuild](err); is {
@@ -146,10 +146,10 @@ func (s *Sitting) build(ctx context.Context, command string, d *Draft) (*sandbox
 	return policy, err
 }
 
-func (s *Sitting) buildCommand() string { return cmp.Or(s.Draft.given().Build, s.UsualBuild) }
+func (s *Recorder) buildCommand() string { return cmp.Or(s.Draft.given().Build, s.UsualBuild) }
 
 // record starts the program. What was typed in an earlier session of the draft is typed again.
-func (s *Sitting) record(ctx context.Context) error {
+func (s *Recorder) record(ctx context.Context) error {
 	o := s.Session
 	o.Console = s.Draft.given()
 	if s.Keyboard.Person {
@@ -157,7 +157,7 @@ func (s *Sitting) record(ctx context.Context) error {
 			"Run two sets. After each, print a few balances and the whole database. Then press Ctrl-D. "+
 			"`@ help` shows what you can tell paxbank.\n", escape.Text(o.Name))
 	}
-	desk := operator.Desk{Keyboard: s.Keyboard, Out: s.Out, Guide: &guide{Sitting: s, interrupted: ctx.Done()}}
+	desk := operator.Desk{Keyboard: s.Keyboard, Out: s.Out, Guide: &guide{Recorder: s, interrupted: ctx.Done()}}
 	if s.Draft.Recording != nil {
 		desk.Earlier = *s.Draft.Recording
 	}
@@ -175,20 +175,20 @@ func (s *Sitting) record(ctx context.Context) error {
 }
 
 // keep stores a recording. One that may be cut short does not replace a longer one.
-func (s *Sitting) keep(r *transcript.Recording, mayBeCut bool) {
+func (s *Recorder) keep(r *transcript.Recording, mayBeCut bool) {
 	if !mayBeCut || len(r.Typed) >= len(s.Draft.typed()) {
 		s.Draft.Recording = r
 	}
 }
 
 // proposals returns the descriptions that can explain the recording, the most likely first.
-func (s *Sitting) proposals() []*transcript.Proposal {
+func (s *Recorder) proposals() []*transcript.Proposal {
 	return transcript.Proposals(s.Draft.Recording, s.Run, s.Draft.Base)
 }
 
 // closest returns the position of the proposal that differs least from what the person did, among those that read
 // the balances as well as the first.
-func (s *Sitting) closest(all []*transcript.Proposal) (best int) {
+func (s *Recorder) closest(all []*transcript.Proposal) (best int) {
 	differences := func(p *transcript.Proposal) int { return len(operator.Rehearse(p.Console, s.Draft.Recording)) }
 	for i, p := range all {
 		readsAsWell := slices.Equal(p.Right, all[0].Right) && slices.Equal(p.Wrong, all[0].Wrong)
@@ -199,7 +199,7 @@ func (s *Sitting) closest(all []*transcript.Proposal) (best int) {
 	return best
 }
 
-func (s *Sitting) propose() {
+func (s *Recorder) propose() {
 	all := s.proposals()
 	s.proposal = all[s.chosen%len(all)]
 }
@@ -218,7 +218,7 @@ func without(p *transcript.Proposal, keys ...string) *transcript.Proposal {
 }
 
 // Unconfirmed returns the last proposal as it can be used before it is confirmed.
-func (s *Sitting) Unconfirmed() *transcript.Proposal {
+func (s *Recorder) Unconfirmed() *transcript.Proposal {
 	p := s.proposal
 	if paths := operator.CopiesOfTestSet(s.Session); !p.Console.TakesTestSet() && paths != nil {
 		p = cmp.Or(p.WithTestSet(paths[0]), p)
@@ -226,7 +226,7 @@ func (s *Sitting) Unconfirmed() *transcript.Proposal {
 	return without(p.Draft(), s.Draft.Removed...)
 }
 
-func (s *Sitting) save() error {
+func (s *Recorder) save() error {
 	if s.proposal == nil {
 		return s.SaveDraft(s.Draft.Base)
 	}
