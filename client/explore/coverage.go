@@ -29,7 +29,7 @@ type coverage struct {
 	histories                 int // among the rows
 	missed, unknown, findings int
 	rare                      int // findings that count although they may not happen again
-	retried                   int // sets that passed only at a later try
+	retried                   int // sets that passed only at a later attempt
 	confirmed, interrupted    bool
 }
 
@@ -80,9 +80,9 @@ func (c *coverage) add(s schedule.Schedule, set *record.Set, v *result.SetVerdic
 	c.rows = append(c.rows, r)
 }
 
-// passedLater reports whether a set passed after a void try, which may have shown a rare mistake.
+// passedLater reports whether a set passed after a void attempt, which may have shown a rare mistake.
 func passedLater(set *record.Set, v *result.SetVerdict) bool {
-	return v.Verdict == result.Pass && slices.ContainsFunc(set.Earlier, record.Try.Doubtful)
+	return v.Verdict == result.Pass && slices.ContainsFunc(set.Earlier, record.Attempt.Doubtful)
 }
 
 // tried says how many sets have run.

@@ -31,11 +31,11 @@ func TestVerdict(t *testing.T) {
 	}
 }
 
-func TestVoidTryIsReportedAndFailsNothing(t *testing.T) {
+func TestVoidAttemptIsReportedAndFailsNothing(t *testing.T) {
 	c, pass := newCoverage(nil), &result.SetVerdict{Verdict: result.Pass}
-	void := record.Try{Verdict: "fail", Contention: 4, Found: []record.Found{{Title: "a lock stays"}}}
+	void := record.Attempt{Verdict: "fail", Contention: 4, Found: []record.Found{{Title: "a lock stays"}}}
 	c.add(schedule.Schedule{}, &record.Set{}, pass)
-	c.add(schedule.Schedule{}, &record.Set{Earlier: []record.Try{void}}, pass)
+	c.add(schedule.Schedule{}, &record.Set{Earlier: []record.Attempt{void}}, pass)
 	if c.retried != 1 || c.rows[0].Note != "" || !strings.Contains(c.rows[1].Note, "a lock stays") {
 		t.Errorf("%d retried, with the rows %+v", c.retried, c.rows)
 	}

@@ -77,7 +77,7 @@ func (x *exploration) plan(name string, schedules []schedule.Schedule) (*plan.Pl
 }
 
 // runPlan runs sets on one bank, and calls after with each result until that returns an error.
-// The run's directory is kept only if a try did not pass.
+// The run's directory is kept only if an attempt did not pass.
 func (x *exploration) runPlan(ctx context.Context, name string, p *plan.Plan, after afterSet) (err error) {
 	o := x.Reduce.Harness
 	o.Dir, o.Progress = filepath.Join(o.Dir, name), nil

@@ -51,7 +51,7 @@ func (k *played) addToSuite(line string) {
 // play grades the class with one attempt after the other. An attempt has a letter for each set: passed, failed, killed,
 // ended by itself, or - for not run. An x ends the worker from outside, and an s finds saved state.
 func (k *played) play(attempts string) *gradebook.Class {
-	t, tries := k.t, strings.Fields(attempts)
+	t, earlier := k.t, strings.Fields(attempts)
 	t.Helper()
 	suite, err := suite.Read(filepath.Join(k.dir, "suite.yaml"))
 	if err != nil {
@@ -67,13 +67,13 @@ func (k *played) play(attempts string) *gradebook.Class {
 		}
 	}
 	o.runWorker = func(_ context.Context, _ []string, j *worker.Job, _ time.Duration, send func(*worker.Event)) (*worker.End, error) {
-		if len(tries) == 0 {
+		if len(earlier) == 0 {
 			return nil, fmt.Errorf("one try too many")
 		}
-		try, end := tries[0], &worker.End{}
-		tries = tries[1:]
+		attempt, end := earlier[0], &worker.End{}
+		earlier = earlier[1:]
 		k.each(j)
-		for i, letter := range try {
+		for i, letter := range attempt {
 			set := score.SetRun{Set: i + 1, Verdict: result.Fail, Max: 1, Killed: letter == 'k'}
 			switch letter {
 			case 'x':
@@ -81,7 +81,7 @@ func (k *played) play(attempts string) *gradebook.Class {
 			case '-':
 				continue
 			case 'e':
-				end.Ending = fmt.Sprintf("exit status 1\n  File \"bank.py\", line %d\nOSError: no ledgerfmt\nbye", len(tries))
+				end.Ending = fmt.Sprintf("exit status 1\n  File \"bank.py\", line %d\nOSError: no ledgerfmt\nbye", len(earlier))
 			case 's':
 				end.Saved = []string{"bank.db"}
 				continue
@@ -93,17 +93,17 @@ func (k *played) play(attempts string) *gradebook.Class {
 		return end, nil
 	}
 	c := k.grade(t.Context(), o)
-	if len(tries) > 0 {
-		t.Errorf("the tries %q are left", tries)
+	if len(earlier) > 0 {
+		t.Errorf("the tries %q are left", earlier)
 	}
 	return c
 }
 
-func TestWhichTryCounts(t *testing.T) {
+func TestWhichAttemptCounts(t *testing.T) {
 	for name, c := range map[string]struct {
-		tries  string
-		points float64
-		note   string
+		attempts string
+		points   float64
+		note     string
 	}{
 		"a mistake counts at once":     {"pfp", 2, ""},
 		"killed from outside":          {"pkf ppp" + strings.Repeat(" -p", confirmations), 3, ""},
@@ -117,10 +117,10 @@ func TestWhichTryCounts(t *testing.T) {
 		"files that the program needs": {"ppfs fff ppfs", 2, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			class := newPlayed(t).play(c.tries)
+			class := newPlayed(t).play(c.attempts)
 			expectGrade(t, class, "ann", c.points, c.note)
 			report := testenv.ReadFile(t, class.Dir, "submissions", "ann", "report.md")
-			if want := len(strings.Fields(c.tries)) - 1; c.points >= 0 && strings.Count(report, "\nAnother attempt (") != want {
+			if want := len(strings.Fields(c.attempts)) - 1; c.points >= 0 && strings.Count(report, "\nAnother attempt (") != want {
 				t.Errorf("the report should have %d other attempts:\n%s", want, report)
 			}
 		})
@@ -128,10 +128,10 @@ func TestWhichTryCounts(t *testing.T) {
 }
 
 func TestClassPageNamesASecondFailure(t *testing.T) {
-	for tries, want := range map[string]bool{"pfps ppp": false, "fx fpp": false, "pfx pfps ppp": true} {
-		page := testenv.ReadFile(t, newPlayed(t).play(tries).Dir, gradebook.ClassPageFile)
+	for attempts, want := range map[string]bool{"pfps ppp": false, "fx fpp": false, "pfx pfps ppp": true} {
+		page := testenv.ReadFile(t, newPlayed(t).play(attempts).Dir, gradebook.ClassPageFile)
 		if strings.Contains(page, "a second failure of a set was set aside") != want {
-			t.Errorf("%s: want %t", tries, want)
+			t.Errorf("%s: want %t", attempts, want)
 		}
 	}
 }

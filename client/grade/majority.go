@@ -23,37 +23,37 @@ import (
 const (
 	// majorityLimit is the time for the whole try on the reference machine.
 	majorityLimit = 90 * time.Second
-	// majorityDir has the logs of the try, in the results of a submission.
+	// majorityDir has the logs of the attempt, in the results of a submission.
 	majorityDir = "majority"
 )
 
-// majorityTry finds out whether a submission that runs by a console needs a majority of its processes. It begins beside
-// the first section if the machine has room, and otherwise after it. A try that fails shows nothing, and costs nothing.
-type majorityTry struct {
+// majorityAttempt finds out whether a submission that runs by a console needs a majority of its processes. It begins beside
+// the first section if the machine has room, and otherwise after it. An attempt that fails shows nothing, and costs nothing.
+type majorityAttempt struct {
 	// begin starts it at the latest. without are the files with saved state that it then does not get.
 	begin  func(without []string)
 	cancel context.CancelFunc
-	logs   string        // those of the last try stay until this one has ended
+	logs   string        // those of the last attempt stay until this one has ended
 	ended  chan struct{} // closed once result is set
 	result *record.Majority
 }
 
-// startMajorityTry returns nil for a bank on nodes. The caller must stop the try.
-func (r *runner) startMajorityTry(ctx context.Context) *majorityTry {
+// startMajorityAttempt returns nil for a bank on nodes. The caller must stop the attempt.
+func (r *runner) startMajorityAttempt(ctx context.Context) *majorityAttempt {
 	if !r.isConsole() {
 		return nil
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	waiting, stopWaiting := context.WithCancel(ctx)
 	found := make(chan []string, 1)
-	try := &majorityTry{cancel: cancel, logs: r.folder.Path(r.folder.Aside()), ended: make(chan struct{})}
-	try.begin = func(without []string) {
+	attempt := &majorityAttempt{cancel: cancel, logs: r.folder.Path(r.folder.Aside()), ended: make(chan struct{})}
+	attempt.begin = func(without []string) {
 		found <- without
 		stopWaiting()
 	}
 
 	go func() {
-		defer close(try.ended)
+		defer close(attempt.ended)
 		defer stopWaiting()
 		var without []string
 		if beside := r.class.Overlap && r.class.policy().HasOwnFiles() && r.class.machine.Admit(waiting, r.class.admitLater) == nil; !beside {
@@ -62,41 +62,41 @@ func (r *runner) startMajorityTry(ctx context.Context) *majorityTry {
 			case <-ctx.Done():
 			}
 		}
-		try.result = majorityOf(r.majority(ctx, try.logs, without))
+		attempt.result = majorityOf(r.majority(ctx, attempt.logs, without))
 	}()
-	return try
+	return attempt
 }
 
-func (t *majorityTry) stop() {
+func (t *majorityAttempt) stop() {
 	if t != nil {
 		t.cancel()
 		<-t.ended
 	}
 }
 
-// awaitMajorityTry gives the result of the try to a section that has run. The try can hold the score, so no section is
-// complete before it. It reports false if staff have interrupted the try.
-func (r *runner) awaitMajorityTry(ctx context.Context, try *majorityTry, a *attempt) bool {
-	if try == nil || a.result.Status != score.Graded {
+// awaitMajorityAttempt gives the result of the try to a section that has run. The attempt can hold the score, so no section is
+// complete before it. It reports false if staff have interrupted the attempt.
+func (r *runner) awaitMajorityAttempt(ctx context.Context, attempt *majorityAttempt, a *attempt) bool {
+	if attempt == nil || a.result.Status != score.Graded {
 		return true
 	}
 
 	if a.majority == nil {
 		r.clock.Stop()
 		r.class.progress(r.name, "a transfer without a majority")
-		try.begin(r.without)
-		<-try.ended
+		attempt.begin(r.without)
+		<-attempt.ended
 		if ctx.Err() != nil && !outOfTime(ctx) {
 			return false
 		}
-		a.majority = try.result
-		_ = r.folder.TakeLogs(try.logs, majorityDir) // the result quotes its evidence
+		a.majority = attempt.result
+		_ = r.folder.TakeLogs(attempt.logs, majorityDir) // the result quotes its evidence
 	}
 	a.result.NoMajority = a.majority.Result == record.MajorityNotNeeded
 	return true
 }
 
-// majorityOf returns the result of a try as the grade has it.
+// majorityOf returns the result of an attempt as the grade has it.
 func majorityOf(m *record.Majority, err error) *record.Majority {
 	if err != nil {
 		m = record.NotShown("the attempt failed: " + err.Error())

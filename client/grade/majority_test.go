@@ -59,9 +59,9 @@ func TestMajorityIsNotTriedWithLocalExecution(t *testing.T) {
 	}
 }
 
-func TestBrokenMajorityTryCostsNothing(t *testing.T) {
+func TestBrokenMajorityAttemptCostsNothing(t *testing.T) {
 	k := votingClass(t, "", map[string]int{"script": 0})
-	// The worker fails from its second start on, which is the try.
+	// The worker fails from its second start on, which is the attempt.
 	o := k.options()
 	o.Worker = append([]string{"sh", "-c", `mkdir "$0" && exec "$@"`, t.TempDir() + "/once"}, o.Worker...)
 	c := k.grade(t.Context(), o)

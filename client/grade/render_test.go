@@ -71,7 +71,7 @@ func TestStudentFilesKeepSecrets(t *testing.T) {
 			Name: name, Status: score.Graded, Verdict: result.Fail, Visibility: s.Sections[i].Visibility, Max: 7,
 			Runs: []score.SectionRun{{Dir: "run-1", Note: "run of " + name + "; the end of its log: (" + item + ")", Sets: []score.SetRun{{
 				Set: 1, Verdict: result.Fail, Max: 1, Note: "note of " + name,
-				Earlier: []record.Try{{Contention: 3, Verdict: "fail", Found: []record.Found{{Title: "transfers are aborted", Command: "(" + item + ", 1, 1)", Evidence: "aborted " + item}}}},
+				Earlier: []record.Attempt{{Contention: 3, Verdict: "fail", Found: []record.Found{{Title: "transfers are aborted", Command: "(" + item + ", 1, 1)", Evidence: "aborted " + item}}}},
 				Checks: []result.Check{{
 					Source: result.SourceExpected, Check: "balance", Target: item, Expected: "want-" + item, Actual: "got-" + item,
 					Verdict: result.Fail, Message: "message about " + item + " of " + name, FirstDifference: "difference-" + item,

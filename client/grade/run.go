@@ -89,7 +89,7 @@ func (r *runner) outcomeOfRun(run *score.SectionRun, j *worker.Job, end *worker.
 	if end.Incident != "" {
 		faults = append(faults, breakdown(errors.New(end.Incident)))
 	}
-	// A set of a console that was held up has had its further tries.
+	// A set of a console that was held up has had its further attempts.
 	if timedOut := run.OutOfTime || !console && run.TimedOut() && !end.Ended; timedOut {
 		if busy := r.class.overloaded(); busy != nil {
 			faults = append(faults, breakdown(busy))

@@ -114,8 +114,8 @@ func (s *submission) buildAndRun(ctx context.Context, src *source) (built, error
 
 // runSections runs the open attempts, one after the other.
 func (s *submission) runSections(ctx context.Context, r *runner) error {
-	try := r.startMajorityTry(ctx)
-	defer try.stop()
+	attempt := r.startMajorityAttempt(ctx)
+	defer attempt.stop()
 
 	for len(s.open) > 0 {
 		if outOfTime(ctx) {
@@ -130,8 +130,8 @@ func (s *submission) runSections(ctx context.Context, r *runner) error {
 		if !ended {
 			return err
 		}
-		if !r.awaitMajorityTry(ctx, try, a) {
-			a.result.Status = score.Open // the next grading keeps its runs, and makes the try
+		if !r.awaitMajorityAttempt(ctx, attempt, a) {
+			a.result.Status = score.Open // the next grading keeps its runs, and makes the attempt
 			return nil
 		}
 

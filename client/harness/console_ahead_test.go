@@ -267,7 +267,7 @@ func TestSetsAheadGetThePauseThatTheCalibrationFinds(t *testing.T) {
 }
 
 // The transfer commits only in the second try, and later than the first one was awaited.
-func TestHeldUpTryIsNotAwaitedAndTheNextOneIs(t *testing.T) {
+func TestHeldUpAttemptIsNotAwaitedAndTheNextOneIs(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	tried := filepath.Join(t.TempDir(), "tried")

@@ -65,7 +65,7 @@ func TestConsole(t *testing.T) {
 }
 
 // Set 2 loses its transfer on a busy machine, so that try does not count. The replay of set 1 then crashes.
-func TestVoidTryNeverCounts(t *testing.T) {
+func TestVoidAttemptNeverCounts(t *testing.T) {
 	testenv.Long(t)
 	dir := t.TempDir()
 	files := map[string]string{

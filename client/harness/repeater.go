@@ -45,7 +45,7 @@ func newRepeater(parts *sharedParts, source source) *repeater {
 // returns the one that counts, also with an error.
 func (r *repeater) repeatIfChanceMayBeTheCause(ctx context.Context, position int, first *attempt) (*attempt, error) {
 	latest := first
-	var discarded []record.Try
+	var discarded []record.Attempt
 	timesHeldUp := 0
 	stayedWrong := false
 
@@ -53,7 +53,7 @@ func (r *repeater) repeatIfChanceMayBeTheCause(ctx context.Context, position int
 		contention := r.options.contention() // how many times slower than usual the machine is now
 		blamesOtherSets := latest.overlapped
 		actualLoad := classifyLoad(latest.interference, blamesOtherSets, contention)
-		if !judge.ShouldRepeatTry(&latest.record, &latest.verdict, actualLoad) {
+		if !judge.ShouldRepeatAttempt(&latest.record, &latest.verdict, actualLoad) {
 			break
 		}
 
@@ -115,7 +115,7 @@ func (r *repeater) withdrawPass(a *attempt) {
 // that. If not, there is no need to measure the actual load, which takes time.
 func someLoadCouldExplain(a *attempt) bool {
 	const worstLoad = judge.OwnLoad // paxbank's own sets or runs have taken the processors
-	return judge.ShouldRepeatTry(&a.record, &a.verdict, worstLoad)
+	return judge.ShouldRepeatAttempt(&a.record, &a.verdict, worstLoad)
 }
 
 // canRepeat reports whether a set may be executed again, and whether that could give another result than a.

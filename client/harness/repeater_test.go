@@ -77,8 +77,8 @@ func TestNoRetryOfLinksThatCannotBeHeld(t *testing.T) {
 	}
 }
 
-// A try that does not count has the commands of the file, although the bank was sent others.
-func TestEveryTryIsRestored(t *testing.T) {
+// An attempt that does not count has the commands of the file, although the bank was sent others.
+func TestEveryAttemptIsRestored(t *testing.T) {
 	res, _ := busyRun(t, "1,\"(1, 2, 3)\",\n", 1, func(_ *plan.Plan, o *Options) {
 		o.Restore = func(set *record.Set) record.Set {
 			out := *set
@@ -90,7 +90,7 @@ func TestEveryTryIsRestored(t *testing.T) {
 			return out
 		}
 	})
-	for _, dir := range []string{res.Dir, filepath.Join(res.Dir, report.TriesDir, "1")} {
+	for _, dir := range []string{res.Dir, filepath.Join(res.Dir, report.AttemptsDir, "1")} {
 		if got := history(t, dir).Sets[0].Calls[0].Command.Text; got != "as in the file" {
 			t.Errorf("%s has the command %s", dir, got)
 		}

@@ -37,7 +37,7 @@ type resultStore struct {
 	result   *Result
 	findings []judge.Findings
 	// discarded has the discarded attempts of sets for which no attempt counts yet, by the number of the set.
-	discarded map[int][]record.Try
+	discarded map[int][]record.Attempt
 
 	// discardErr is the first error from writing a discarded attempt.
 	discardErr error
@@ -51,7 +51,7 @@ func newResultStore(dir string, header record.Run, output *userOutput, cpuTurns 
 		cpuTurns:  cpuTurns,
 		recorder:  report.NewRecorder(dir),
 		result:    &Result{Run: header, Dir: dir},
-		discarded: map[int][]record.Try{},
+		discarded: map[int][]record.Attempt{},
 	}
 }
 
@@ -123,12 +123,12 @@ func (s *resultStore) write() error {
 // discard writes an execution of a set that does not count to the run directory, and returns its summary. If it did not
 // pass and the set will run again, the user is told. contention is the machine's slowdown after the execution, or 0 if
 // it was not measured. An error from writing is kept in discardErr.
-func (s *resultStore) discard(a *attempt, reason discardReason, contention float64) record.Try {
+func (s *resultStore) discard(a *attempt, reason discardReason, contention float64) record.Attempt {
 	number := a.setNumber()
 	set := a.record
 	set.Earlier = nil // each attempt is stored by itself
 
-	summary := judge.TryOf(&set, &a.verdict, contention)
+	summary := judge.AttemptOf(&set, &a.verdict, contention)
 	summary.Reason = reason
 	summary.Overlapped = a.overlapped || a.interference == wasHeldUp
 	s.discarded[number] = append(s.discarded[number], summary)
@@ -141,7 +141,7 @@ func (s *resultStore) discard(a *attempt, reason discardReason, contention float
 	// Attempt n goes to the directory tries/n, which needs tries/n-1. So nothing more is written after an error.
 	if s.discardErr == nil {
 		attemptNumber := len(s.discarded[number])
-		s.discardErr = s.recorder.Try(&s.result.Run, attemptNumber, &set, &a.verdict)
+		s.discardErr = s.recorder.WriteAttempt(&s.result.Run, attemptNumber, &set, &a.verdict)
 	}
 	return summary
 }
@@ -161,7 +161,7 @@ func (s *resultStore) asRunError(writeErr error) error {
 }
 
 // takeDiscarded removes and returns the summaries of the executions that did not count, for the set with some number.
-func (s *resultStore) takeDiscarded(number int) []record.Try {
+func (s *resultStore) takeDiscarded(number int) []record.Attempt {
 	attempts := s.discarded[number]
 	delete(s.discarded, number)
 	return attempts

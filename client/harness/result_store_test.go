@@ -21,7 +21,7 @@ import (
 
 // The bank loses a credit twice: before a calibration finds that it needs a pause, and while others hold it up.
 // No delay explains the second time, so its later pass does not count.
-func TestTriesOfAllLayersAreStored(t *testing.T) {
+func TestAttemptsOfAllLayersAreStored(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	// Its third start is the first that can execute a calibration. It counts starts, so that no time matters.
@@ -36,16 +36,16 @@ pay() { case $start in 1|4) move $1 99 $3;; 2) ;; *) move $*;; esac; }`
 		t.Fatalf("earlier tries: %+v", earlier)
 	}
 	text := testenv.ReadFile(t, r.Dir, report.MarkdownFile)
-	for i, try := range earlier {
-		stored := judge.Set(&history(t, filepath.Join(r.Dir, report.TriesDir, strconv.Itoa(i+1))).Sets[0], nil)
-		if string(stored.Verdict) != try.Verdict || stored.Verdict == result.Pass || !strings.Contains(text, fmt.Sprint("Attempt ", i+1)) {
-			t.Errorf("try %d is %+v, and its history gives %s:\n%s", i+1, try, stored.Verdict, text)
+	for i, attempt := range earlier {
+		stored := judge.Set(&history(t, filepath.Join(r.Dir, report.AttemptsDir, strconv.Itoa(i+1))).Sets[0], nil)
+		if string(stored.Verdict) != attempt.Verdict || stored.Verdict == result.Pass || !strings.Contains(text, fmt.Sprint("Attempt ", i+1)) {
+			t.Errorf("try %d is %+v, and its history gives %s:\n%s", i+1, attempt, stored.Verdict, text)
 		}
 	}
 }
 
 // Set 3 has failed ahead of its turn when the run ends after set 2.
-func TestTriesAheadOfAnEarlyEndAreStored(t *testing.T) {
+func TestAttemptsAheadOfAnEarlyEndAreStored(t *testing.T) {
 	for _, answer := range []Answer{Quit, Go} {
 		r := newOverlapRun(t)
 		r.spoil = func(set *record.Set, _ int) {
@@ -66,13 +66,13 @@ func TestTriesAheadOfAnEarlyEndAreStored(t *testing.T) {
 		res := r.want(ctx, "", 1, 1, 1, 1)
 		interrupt()
 		run := history(t, r.Dir)
-		tries := run.Ahead[3]
+		attempts := run.Ahead[3]
 		if answer == Quit {
-			tries = run.Sets[2].Earlier
+			attempts = run.Sets[2].Earlier
 		}
-		stored := judge.Set(&history(t, filepath.Join(r.Dir, report.TriesDir, "1")).Sets[0], nil)
-		if len(tries) != 1 || stored.Verdict != result.Fail || res.Verdict().Verdict != result.Unknown {
-			t.Errorf("tries %+v, stored as %s, in a run that is %s", tries, stored.Verdict, res.Verdict().Verdict)
+		stored := judge.Set(&history(t, filepath.Join(r.Dir, report.AttemptsDir, "1")).Sets[0], nil)
+		if len(attempts) != 1 || stored.Verdict != result.Fail || res.Verdict().Verdict != result.Unknown {
+			t.Errorf("tries %+v, stored as %s, in a run that is %s", attempts, stored.Verdict, res.Verdict().Verdict)
 		}
 		for _, file := range []string{report.MarkdownFile, report.HTMLFile, report.GradescopeFile} {
 			if !strings.Contains(testenv.ReadFile(t, r.Dir, file), "Attempt 1 failed "+discardedAtEarlyEnd) {

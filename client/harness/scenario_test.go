@@ -248,7 +248,7 @@ func (r *scriptedRun) actAfter(set int, interrupt func()) (Answer, error) {
 	case "the disk is full": // as far as paxbank can tell: it cannot create files any more
 		return Go, errors.Join(os.Rename(r.dir, r.dir+"-moved"), os.WriteFile(r.dir, nil, 0o644))
 	case "attempts cannot be written":
-		return Go, os.WriteFile(filepath.Join(r.dir, report.TriesDir), nil, 0o644)
+		return Go, os.WriteFile(filepath.Join(r.dir, report.AttemptsDir), nil, 0o644)
 	}
 	return Go, nil
 }
@@ -294,7 +294,7 @@ func (m scriptedMachine) Repeat(_ context.Context, alone bool) (done func()) {
 // describe returns the end of a transcript: what counts for each set, and how the run ended.
 func (r *scriptedRun) describe(res *Result, err error) string {
 	var out strings.Builder
-	describeAttempts := func(attempts []record.Try) {
+	describeAttempts := func(attempts []record.Attempt) {
 		for _, a := range attempts {
 			fmt.Fprintf(&out, "  not counted: %s, %s\n", a.Verdict, cmp.Or(a.Reason, "under load"))
 		}
@@ -336,7 +336,7 @@ func (r *scriptedRun) hashStoredFiles() string {
 	temporaryDir := regexp.QuoteMeta(filepath.Dir(filepath.Dir(r.dir))) + `/\d+`
 	variable := regexp.MustCompile(`"(host|commit|version|test_?set)":"[^"]*"|` + temporaryDir)
 
-	patterns := []string{record.HistoryFile, report.TriesDir + "/*/" + record.HistoryFile, "merged.log", "nodes/*.log"}
+	patterns := []string{record.HistoryFile, report.AttemptsDir + "/*/" + record.HistoryFile, "merged.log", "nodes/*.log"}
 	var out strings.Builder
 	for _, pattern := range patterns {
 		files, _ := filepath.Glob(filepath.Join(r.dir, pattern))

@@ -222,7 +222,7 @@ func TestFollowerThatLagsIsJudgedByItsWatch(t *testing.T) {
 func TestOnlyALongWatchCountsOnABusyMachine(t *testing.T) {
 	for watched, want := range map[time.Duration]bool{5 * time.Second: true, 45 * time.Second: false} {
 		set := withoutLeader(judgetest.Interrupted(t, "n1", outcome.Unknown, 10, 10), watched)
-		if v := judge.Judge(set, nil); judge.ShouldRepeatTry(set, &v, judge.BusyMachine) != want {
+		if v := judge.Judge(set, nil); judge.ShouldRepeatAttempt(set, &v, judge.BusyMachine) != want {
 			t.Errorf("watched for %s: void is %v", watched, !want)
 		}
 	}

@@ -17,7 +17,7 @@ type Reading struct {
 	// MayStillPass is true if the set does not pass, but transfers or messages that are under way could still make it
 	// right.
 	MayStillPass bool
-	// LoadCouldExplain is true if the set does not pass, and could pass through a later try if other sets have
+	// LoadCouldExplain is true if the set does not pass, and could pass through a later attempt if other sets have
 	// slowed it down.
 	LoadCouldExplain bool
 	// AssumedUncommitted are the positions of the transfers that a pass takes as not committed. The pass holds only if
@@ -38,6 +38,6 @@ func Read(set *record.Set, expected []testset.Expectation) Reading {
 	return Reading{
 		Verdict:          judgement.Verdict,
 		MayStillPass:     onconsole.MayStillPass(set),
-		LoadCouldExplain: !StayedWrong(verdict) && ShouldRepeatTry(set, verdict, OwnLoad),
+		LoadCouldExplain: !StayedWrong(verdict) && ShouldRepeatAttempt(set, verdict, OwnLoad),
 	}
 }

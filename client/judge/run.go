@@ -123,13 +123,13 @@ func isClearer(verdict, other *result.SetVerdict) bool {
 	return len(other.Statements) == 0 || first.Compare(&other.Statements[0]) < 0
 }
 
-// TryOf summarises a try that is discarded, for the record of the next try. contention is how many
+// AttemptOf summarises an attempt that is discarded, for the record of the next attempt. contention is how many
 // times longer than on an idle machine a computation took afterwards.
-func TryOf(set *record.Set, verdict *result.SetVerdict, contention float64) record.Try {
-	try := record.Try{Contention: math.Round(contention*10) / 10, Verdict: string(verdict.Verdict), Set: set}
+func AttemptOf(set *record.Set, verdict *result.SetVerdict, contention float64) record.Attempt {
+	attempt := record.Attempt{Contention: math.Round(contention*10) / 10, Verdict: string(verdict.Verdict), Set: set}
 	for _, cause := range verdict.Causes {
 		found := record.Found{Title: cause.Title, Line: cause.Line, Command: cause.Command, Evidence: cause.Evidence}
-		try.Found = append(try.Found, found)
+		attempt.Found = append(attempt.Found, found)
 	}
-	return try
+	return attempt
 }

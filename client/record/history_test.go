@@ -81,7 +81,7 @@ func runs(t *testing.T) *rapid.Generator[Run] {
 	short[Reshard](cfg)
 	short[Node](cfg)
 	short[Found](cfg)
-	short[Try](cfg)
+	short[Attempt](cfg)
 	short[Set](cfg)
 	return rapid.MakeCustom[Run](cfg)
 }

@@ -77,12 +77,12 @@ func (l *runLine) run() (*Run, error) {
 
 // runEndLine is the last line of a run that ended, however it ended.
 type runEndLine struct {
-	Type        string        `json:"type"`
-	Interrupted bool          `json:"interrupted,omitzero"`
-	NodesFailed string        `json:"nodes_failed,omitzero"`
-	Error       string        `json:"error,omitzero"`
-	NotRun      []NotRun      `json:"not_run,omitzero"`
-	Ahead       map[int][]Try `json:"tries_ahead,omitzero"`
+	Type        string            `json:"type"`
+	Interrupted bool              `json:"interrupted,omitzero"`
+	NodesFailed string            `json:"nodes_failed,omitzero"`
+	Error       string            `json:"error,omitzero"`
+	NotRun      []NotRun          `json:"not_run,omitzero"`
+	Ahead       map[int][]Attempt `json:"tries_ahead,omitzero"`
 }
 
 // skippedText marks the line of a set that was not run.

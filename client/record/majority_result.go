@@ -18,5 +18,5 @@ type Majority struct {
 	Evidence []string `json:"evidence,omitempty"`
 }
 
-// NotShown returns the result of a try that gave no evidence, or was not made.
+// NotShown returns the result of an attempt that gave no evidence, or was not made.
 func NotShown(reason string) *Majority { return &Majority{Result: MajorityNotShown, Reason: reason} }

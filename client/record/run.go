@@ -50,8 +50,8 @@ type Run struct {
 	NodesFailed string
 	// Error is any other reason why the run did not come to its end, such as a mistake in its files or a full disk.
 	Error string
-	// Ahead has the tries that sets of NotRun had ahead of their turn, by the number of the set.
-	Ahead map[int][]Try
+	// Ahead has the attempts that sets of NotRun had ahead of their turn, by the number of the set.
+	Ahead map[int][]Attempt
 }
 
 // EndedBadly reports whether something other than the verdict of a set keeps the run from passing.
@@ -164,10 +164,10 @@ type Set struct {
 	// HealthKnown says that Call.Hindered and Failovers were recorded. That needs a bank that reports its leaders.
 	HealthKnown bool `json:"health_known,omitzero"`
 
-	// BadReplays are sentences on the earlier sets that went wrong when they ran again for this try, with kept balances.
+	// BadReplays are sentences on the earlier sets that went wrong when they ran again for this attempt, with kept balances.
 	BadReplays []string `json:"bad_replays,omitzero"`
-	// Earlier are the tries of this set that do not count. This record is that of the next one.
-	Earlier []Try `json:"earlier_tries,omitzero"`
+	// Earlier are the attempts of this set that do not count. This record is that of the next one.
+	Earlier []Attempt `json:"earlier_tries,omitzero"`
 
 	// What is missing.
 	//
@@ -218,8 +218,8 @@ type Enforcement struct {
 	Cut bool `json:"cut,omitzero"`
 }
 
-// Try is one execution of a set that was judged, and executed again.
-type Try struct {
+// Attempt is one execution of a set that was judged, and executed again.
+type Attempt struct {
 	// Contention is how many times longer than alone a computation took right afterwards.
 	Contention float64 `json:"contention"`
 	Verdict    string  `json:"verdict"` // pass only with a Reason
@@ -234,13 +234,13 @@ type Try struct {
 	Reason string `json:"reason,omitzero"`
 }
 
-// RefusedOnce is the Reason of a try that has failed only by refusals, on a machine that was not busy.
+// RefusedOnce is the Reason of an attempt that has failed only by refusals, on a machine that was not busy.
 const RefusedOnce = "by a refusal that may have been chance"
 
-// Doubtful reports whether a rare mistake of the bank could look like the try.
-func (t Try) Doubtful() bool { return t.Reason == "" || t.Verdict == "fail" }
+// Doubtful reports whether a rare mistake of the bank could look like the attempt.
+func (t Attempt) Doubtful() bool { return t.Reason == "" || t.Verdict == "fail" }
 
-// Found is a mistake that a try seemed to show. The JSON names are those of a cause in
+// Found is a mistake that an attempt seemed to show. The JSON names are those of a cause in
 // summary.json.
 type Found struct {
 	Title    string `json:"title"` // without items and lines

@@ -98,8 +98,8 @@ type GradedSet struct {
 	Result *record.Set // nil if its tables are not to be included
 	// Note describes the run if there were several.
 	Note string
-	// Earlier are the tries of the set that do not count.
-	Earlier []record.Try
+	// Earlier are the attempts of the set that do not count.
+	Earlier []record.Attempt
 	// Findings are the mistakes; nil means those of the verdict. See result.Findings.
 	Findings []result.Finding
 	// Again has the commands for a shell that repeat the set, or is "".

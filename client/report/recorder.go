@@ -39,9 +39,9 @@ type Recorder struct {
 	// scored is the number of sets that the files with scores have.
 	scored int
 	// paged is the time of the run up to which the pages show it.
-	paged time.Duration
-	sided int      // number of sets that the side files are up to date with
-	tries []*tries // by number of the try, from 1
+	paged    time.Duration
+	sided    int        // number of sets that the side files are up to date with
+	attempts []*earlier // by number of the attempt, from 1
 	// written has the checksums of the files that a person may edit later.
 	written userfile.Written
 }
@@ -163,7 +163,7 @@ func (r *Recorder) pagesDue(run *record.Run, verdicts []result.SetVerdict) bool 
 func (r *Recorder) Finish(run *record.Run, verdicts []result.SetVerdict) error {
 	records := func() error {
 		err := errors.Join(r.history(run, true), r.appendTraces(run))
-		for _, t := range r.tries {
+		for _, t := range r.attempts {
 			t.run.CutOff = err != nil || len(run.NotRun) > 0
 			err = cmp.Or(err, t.Finish(&t.run, t.verdicts))
 		}

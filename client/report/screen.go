@@ -61,7 +61,7 @@ type line struct {
 	faults      []string
 	verdict     result.Verdict
 	firstOfMany int  // first set of a group, or 0
-	tries       int  // that do not count
+	attempts    int  // that do not count
 	missed      bool // its fault did not happen
 }
 
@@ -120,7 +120,7 @@ func (s *Screen) Begin(testset, implementation, semantics string) error {
 
 // Set prints a set that has ended, with its reason and the tables that opts selects. End explains its mistakes.
 func (s *Screen) Set(set *record.Set, v *result.SetVerdict) error {
-	l := line{set: set.Set.Number, score: v.Score, max: v.MaxScore, commands: ownCommands(set) + set.LeftOut, verdict: v.Verdict, tries: len(set.Earlier)}
+	l := line{set: set.Set.Number, score: v.Score, max: v.MaxScore, commands: ownCommands(set) + set.LeftOut, verdict: v.Verdict, attempts: len(set.Earlier)}
 	for _, c := range faultCommands(set) {
 		l.faults = append(l.faults, c.Text)
 	}
@@ -128,7 +128,7 @@ func (s *Screen) Set(set *record.Set, v *result.SetVerdict) error {
 	l.missed = passedWithoutFault(v)
 	s.ended++
 	remarks := faultRemarks(set)
-	if v.Verdict == result.Pass && s.group > 1 && l.tries == 0 && set.Set.Prints == nil && l.title == "" && remarks == nil {
+	if v.Verdict == result.Pass && s.group > 1 && l.attempts == 0 && set.Set.Prints == nil && l.title == "" && remarks == nil {
 		if s.passed = append(s.passed, l); s.ended%s.group == 0 {
 			s.flush()
 		}
@@ -219,8 +219,8 @@ func (s *Screen) line(l *line) {
 		head += withoutItsFault + ": "
 	}
 	text := cmp.Or(l.title, textfmt.Count(l.commands, "command"))
-	if l.tries > 0 {
-		text += fmt.Sprintf(", attempt %d", l.tries+1)
+	if l.attempts > 0 {
+		text += fmt.Sprintf(", attempt %d", l.attempts+1)
 	}
 	words := strings.Split(text, " ")
 	if len(l.faults) > 0 && l.title == "" {

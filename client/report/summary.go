@@ -58,8 +58,8 @@ type Summary struct {
 	NodesFailed string          `json:"nodes_failed,omitempty"`
 	Error       string          `json:"error,omitempty"`
 	Topology    record.Topology `json:"topology"`
-	// TriesAhead are those of the missing sets, by their numbers. They do not count.
-	TriesAhead map[int][]record.Try `json:"tries_ahead,omitempty"`
+	// AttemptsAhead are those of the missing sets, by their numbers. They do not count.
+	AttemptsAhead map[int][]record.Attempt `json:"tries_ahead,omitempty"`
 	// Causes are the mistakes that explain why sets did not pass.
 	Causes []judge.RunCause `json:"causes,omitempty"`
 	// NotJudged is what the verdicts do not cover.
@@ -85,8 +85,8 @@ type Set struct {
 	Undelayed string `json:"undelayed,omitempty"`
 	// Enforcement says whether failed nodes were really out of reach.
 	Enforcement *record.Enforcement `json:"enforcement,omitempty"`
-	// EarlierTries do not count: a busy machine may be the only reason that they did not pass.
-	EarlierTries []record.Try `json:"earlier_tries,omitempty"`
+	// EarlierAttempts do not count: a busy machine may be the only reason that they did not pass.
+	EarlierAttempts []record.Attempt `json:"earlier_tries,omitempty"`
 	// Topology of the set, if it differs from that of the run.
 	Topology     *record.Topology `json:"topology,omitempty"`
 	Transactions []Transaction    `json:"transactions"`
@@ -237,7 +237,7 @@ func Summarize(run *record.Run, verdicts []result.SetVerdict) *Summary {
 	s := &Summary{
 		Schema: Schema, TestSet: run.TestSet, Verdict: rv.Verdict, Score: rv.Score, MaxScore: rv.MaxScore,
 		Started: run.Started.UTC().Format("2006-01-02T15:04:05.000Z07:00"), Order: run.Order, Fault: run.Fault,
-		Parts: run.Parts, Setting: run.Setting(), TriesAhead: run.Ahead, Version: run.Version,
+		Parts: run.Parts, Setting: run.Setting(), AttemptsAhead: run.Ahead, Version: run.Version,
 		Bank: run.Bank, Performance: performanceOf(run.Sets...), NodeCmd: run.NodeCmd, Args: run.Args, Host: run.Host, Commit: run.Commit, Containment: run.Containment,
 		Interrupted: run.Interrupted, NodesFailed: run.NodesFailed, Error: run.Error, Causes: judge.CausesOfRun(verdicts), NotJudged: rv.NotJudged, Sets: []Set{},
 	}
@@ -289,7 +289,7 @@ func problemsOf(set *record.Set) (texts []string) {
 func summarizeSet(r *record.Set, v *result.SetVerdict) Set {
 	s := Set{
 		Set: r.Set.Number, Line: r.Set.Line, Live: list(r.Live), LiveAtEnd: list(r.LiveAtEnd),
-		Verdict: v.Verdict, Score: v.Score, MaxScore: v.MaxScore, Skipped: r.Skipped, Problems: problemsOf(r), EarlierTries: r.Earlier, Enforcement: enforcementOf(r),
+		Verdict: v.Verdict, Score: v.Score, MaxScore: v.MaxScore, Skipped: r.Skipped, Problems: problemsOf(r), EarlierAttempts: r.Earlier, Enforcement: enforcementOf(r),
 		Delay: r.Delay, Undelayed: r.Undelayed,
 		Transactions: []Transaction{}, Balances: map[string]map[string]int64{}, Logs: map[string][]LogEntry{},
 		Views: []View{}, Nodes: []Node{}, Performance: performanceOf(*r),

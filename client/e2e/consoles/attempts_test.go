@@ -42,7 +42,7 @@ func TestEveryAttemptIsReported(t *testing.T) {
 				t.Errorf("seed %d: set %d ran %d times, and has %d attempts", seed, i+1, given[21+i], got)
 			}
 			for k := range set.Earlier {
-				testenv.ReadFile(t, p.results, report.TriesDir, fmt.Sprint(k+1), "history.jsonl")
+				testenv.ReadFile(t, p.results, report.AttemptsDir, fmt.Sprint(k+1), "history.jsonl")
 			}
 		}
 		if text := testenv.ReadFile(t, p.results, report.MarkdownFile); strings.Count(text, "does not count") != given[21]+given[22]-2 {

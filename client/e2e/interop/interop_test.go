@@ -175,7 +175,7 @@ func (v *variant) missed(t testing.TB, root, client string) bool {
 // decided is try, repeated if the verdict is unknown or the nodes did not start. A busy machine can cause
 // these, but not a wrong result.
 func (v *variant) decided(t testing.TB, root, client string) (code int, wrong []string, messageText string) {
-	for range judge.MaxTries {
+	for range judge.MaxAttempts {
 		code, wrong, messageText = v.try(t, root, client)
 		if code == v.exit || code != result.ExitUnknown && code != result.ExitNodes {
 			break

@@ -138,9 +138,9 @@ func hiddenSet(set *reportedSet) report.GradedSet {
 	for _, gap := range set.result.NotJudged {
 		m.NotJudged = append(m.NotJudged, gap.ForStudents())
 	}
-	for _, try := range set.result.Earlier {
-		shown := record.Try{Contention: try.Contention, Verdict: try.Verdict, Overlapped: try.Overlapped, Reason: try.Reason}
-		for _, found := range try.Found {
+	for _, attempt := range set.result.Earlier {
+		shown := record.Attempt{Contention: attempt.Contention, Verdict: attempt.Verdict, Overlapped: attempt.Overlapped, Reason: attempt.Reason}
+		for _, found := range attempt.Found {
 			shown.Found = append(shown.Found, record.Found{Title: found.Title})
 		}
 		m.Earlier = append(m.Earlier, shown)

@@ -171,11 +171,11 @@ func setsOf(g *score.Grade) iter.Seq2[string, *score.SetRun] {
 	}
 }
 
-// runAgain names the first set of which load or a single refusal has voided a try, and counts the others.
+// runAgain names the first set of which load or a single refusal has voided an attempt, and counts the others.
 func runAgain(g *score.Grade) string {
 	first, others := "", 0
 	for section, set := range setsOf(g) {
-		voided := slices.IndexFunc(set.Earlier, func(t record.Try) bool { return t.Reason == "" || t.Reason == record.RefusedOnce })
+		voided := slices.IndexFunc(set.Earlier, func(t record.Attempt) bool { return t.Reason == "" || t.Reason == record.RefusedOnce })
 		switch {
 		case voided < 0:
 		case first != "":

@@ -391,7 +391,7 @@ func grouped(r *score.SectionResult) score.Review {
 	}
 }
 
-// majorityOverview converts the result of the try for the class page.
+// majorityOverview converts the result of the attempt for the class page.
 func majorityOverview(g *score.Grade) *overview.Majority {
 	m := g.Majority
 	if m == nil {

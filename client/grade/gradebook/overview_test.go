@@ -23,7 +23,7 @@ func TestWhatStandsOutOnTheClassPage(t *testing.T) {
 	}
 	r := score.SectionResult{Name: "t", Status: score.Graded, Console: "start: x", Runs: []score.SectionRun{{NodesFailed: true, Sets: []score.SetRun{
 		{Set: 1, Verdict: result.Pass, MissedDeadline: time.Second},
-		{Set: 2, Verdict: result.Pass, Earlier: []record.Try{{Verdict: "fail"}}},
+		{Set: 2, Verdict: result.Pass, Earlier: []record.Attempt{{Verdict: "fail"}}},
 		{Set: 3, Verdict: result.Pass, NotJudged: []gap.Gap{{Kind: "leader-stop-not-shown", Count: 1}}},
 		{Set: 4, Verdict: result.Unknown},
 	}}}}

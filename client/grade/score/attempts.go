@@ -67,11 +67,11 @@ func (o OtherAttempt) String() string {
 
 // FailuresSetAside counts the attempts of a set that have failed, besides the one that counts.
 func (r *SectionRun) FailuresSetAside(set *SetRun) (failures int) {
-	var attempts []record.Try
+	var attempts []record.Attempt
 	for _, other := range r.Others {
 		for _, same := range other.Sets {
 			if same.Set == set.Set {
-				attempts = slices.Concat(attempts, same.Earlier, []record.Try{{Verdict: string(same.Verdict)}})
+				attempts = slices.Concat(attempts, same.Earlier, []record.Attempt{{Verdict: string(same.Verdict)}})
 			}
 		}
 	}

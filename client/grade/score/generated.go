@@ -64,7 +64,7 @@ func (r *SetRun) failedOnce() bool {
 	return slices.ContainsFunc(r.NotJudged, func(gap gap.Gap) bool { return gap.Kind == judge.NotConfirmed().Kind })
 }
 
-// PassedLater reports whether a set passed, but not at its first try.
+// PassedLater reports whether a set passed, but not at its first attempt.
 func (r *SetRun) PassedLater() bool {
-	return r.Verdict == result.Pass && (slices.ContainsFunc(r.Earlier, record.Try.Doubtful) || r.failedOnce())
+	return r.Verdict == result.Pass && (slices.ContainsFunc(r.Earlier, record.Attempt.Doubtful) || r.failedOnce())
 }

@@ -70,7 +70,7 @@ type Grade struct {
 	Identity *Identity `json:"identity,omitempty"`
 	// Sources are all places that the submission was read from, the most recent last.
 	Sources []Source `json:"sources,omitempty"`
-	// Majority says whether a bank that ran by a console needs a majority of its processes, in the last try.
+	// Majority says whether a bank that ran by a console needs a majority of its processes, in the last attempt.
 	Majority *record.Majority `json:"majority,omitempty"`
 	// OverrideFor is the Content for which staff set Override.
 	OverrideFor *string `json:"override_content,omitempty"`
@@ -297,8 +297,8 @@ type SetRun struct {
 	Causes []result.Finding `json:"causes,omitempty"`
 	// NotJudged is what the verdict does not cover.
 	NotJudged []gap.Gap `json:"not_judged,omitempty"`
-	// Earlier are the tries that do not count, within this attempt of the run.
-	Earlier []record.Try `json:"earlier_tries,omitempty"`
+	// Earlier are the attempts that do not count, within this attempt of the run.
+	Earlier []record.Attempt `json:"earlier_tries,omitempty"`
 	// Checks, failed ones first. Their number is limited; see maxChecks.
 	Checks []result.Check `json:"checks,omitempty"`
 }

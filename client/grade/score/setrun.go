@@ -42,14 +42,14 @@ func (r *SetRun) addConsole(c *record.Console) {
 	}
 }
 
-func (r *SetRun) addEarlier(tries []record.Try) {
-	for _, try := range tries {
-		try.Set, try.Found = nil, slices.Clone(try.Found)
-		for i := range try.Found {
-			f := &try.Found[i]
+func (r *SetRun) addEarlier(attempts []record.Attempt) {
+	for _, attempt := range attempts {
+		attempt.Set, attempt.Found = nil, slices.Clone(attempt.Found)
+		for i := range attempt.Found {
+			f := &attempt.Found[i]
 			f.Title, f.Command, f.Evidence = textfmt.OneLine(f.Title), textfmt.OneLine(f.Command), textfmt.OneLine(f.Evidence)
 		}
-		r.Earlier = append(r.Earlier, try)
+		r.Earlier = append(r.Earlier, attempt)
 	}
 }
 

@@ -97,7 +97,7 @@ func (s *Section) TimeFor(console bool) time.Duration {
 		total += calibrationLimit
 	}
 	for i := range s.Plan.Sets {
-		total += judge.MaxTries * SetLimit(s.Plan, &s.Plan.Sets[i], s.Deadline)
+		total += judge.MaxAttempts * SetLimit(s.Plan, &s.Plan.Sets[i], s.Deadline)
 	}
 	return total
 }

@@ -18,13 +18,13 @@ import (
 	"paxbank/internal/trace"
 )
 
-// sendAhead reports the tries of the sets that have not had their turn. The run has stored them.
-func (w *worker) sendAhead(ahead map[int][]record.Try) {
+// sendAhead reports the attempts of the sets that have not had their turn. The run has stored them.
+func (w *worker) sendAhead(ahead map[int][]record.Attempt) {
 	for _, number := range slices.Sorted(maps.Keys(ahead)) {
-		for i, try := range ahead[number] {
-			name := path.Join(report.TriesDir, fmt.Sprint(i+1))
-			set := score.SetRun{Set: number, Verdict: result.Verdict(try.Verdict)}
-			w.send(Event{Inner: new(score.NewOtherAttempt(name, try.Reason, []score.SetRun{set}))})
+		for i, attempt := range ahead[number] {
+			name := path.Join(report.AttemptsDir, fmt.Sprint(i+1))
+			set := score.SetRun{Set: number, Verdict: result.Verdict(attempt.Verdict)}
+			w.send(Event{Inner: new(score.NewOtherAttempt(name, attempt.Reason, []score.SetRun{set}))})
 		}
 	}
 }
@@ -39,7 +39,7 @@ func (w *worker) keepRerun(name string, res *harness.Result) (err error) {
 		sets = append(sets, *score.SetRunOf(&res.Run.Sets[i], &res.Verdicts[i]))
 	}
 	w.send(Event{Inner: new(score.NewOtherAttempt(name, "to confirm a failure", sets))})
-	for _, file := range []string{plan.TestSetInput, plan.CourseInput, record.HistoryFile, trace.File, report.TriesDir} {
+	for _, file := range []string{plan.TestSetInput, plan.CourseInput, record.HistoryFile, trace.File, report.AttemptsDir} {
 		err = errors.Join(err, disk.Duplicate(filepath.Join(res.Dir, file), filepath.Join(w.Dir, name, file)))
 	}
 	return err

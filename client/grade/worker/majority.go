@@ -9,7 +9,7 @@ import (
 	"paxbank/client/record"
 )
 
-// tryMajority is the worker's side of the try.
+// tryMajority is the worker's side of the attempt.
 func (w *worker) tryMajority(ctx context.Context) *End {
 	o := operator.OptionsFor(w.plan, w.console)
 	o.Dir, o.Logs = harness.BankDirs(w.Scratch)

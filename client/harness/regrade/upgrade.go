@@ -18,7 +18,7 @@ func (r *Regrade) upgrade() {
 		rules = c.Rules
 	}
 	sets := r.Run.Sets
-	// After another try, a set began from a replay of those before it, which is not in the record.
+	// After another attempt, a set began from a replay of those before it, which is not in the record.
 	replayed := slices.ContainsFunc(sets, func(s record.Set) bool { return len(s.Earlier) > 0 })
 	untracked := slices.ContainsFunc(sets, func(s record.Set) bool {
 		return s.Console != nil && s.StartBalances != nil && (s.Console.Stale == nil || !replayed && lagsUnchecked(&s))

@@ -146,7 +146,7 @@ func TestABusyMachineExcusesALateLeaderUnlessItWasWatched(t *testing.T) {
 	for watched, want := range map[record.Duration]bool{0: true, record.Duration(30 * time.Second): false} {
 		set := &judgetest.Recorded(t, "../testdata/no-leader-in-time.participant.jsonl").Sets[0]
 		set.Problems[0].Watched = watched
-		if v := judge.Judge(set, nil); judge.ShouldRepeatTry(set, &v, judge.BusyMachine) != want {
+		if v := judge.Judge(set, nil); judge.ShouldRepeatAttempt(set, &v, judge.BusyMachine) != want {
 			t.Errorf("watched for %v: void is not %t:%s", watched, want, judgetest.Shown(&v))
 		}
 	}

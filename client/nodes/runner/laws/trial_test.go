@@ -181,7 +181,7 @@ func (x *trial) run(t *testing.T) (records []record.Set) {
 // attempt runs the set at a position as the harness does on an idle machine, and returns the attempt that counts. A
 // bank with isLoaded has its first attempt beside other sets.
 func (x *trial) attempt(t *testing.T, r *runner.Runner, p *plan.Plan, position int, expected []testset.Expectation) (record.Set, result.SetVerdict) {
-	var earlier []record.Try
+	var earlier []record.Attempt
 	for {
 		hindrance := judge.Unhindered
 		if x.locking != nil && x.locking.isLoaded != nil {
@@ -196,10 +196,10 @@ func (x *trial) attempt(t *testing.T, r *runner.Runner, p *plan.Plan, position i
 		set.Semantics, set.Earlier = x.rules, earlier
 
 		verdict := judge.Judge(&set, expected)
-		if !judge.ShouldRepeatTry(&set, &verdict, hindrance) {
+		if !judge.ShouldRepeatAttempt(&set, &verdict, hindrance) {
 			return set, verdict
 		}
-		earlier = append(earlier, record.Try{Verdict: string(verdict.Verdict), Overlapped: hindrance == judge.OwnLoad})
+		earlier = append(earlier, record.Attempt{Verdict: string(verdict.Verdict), Overlapped: hindrance == judge.OwnLoad})
 
 		if !x.kept {
 			continue

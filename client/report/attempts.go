@@ -17,37 +17,37 @@ import (
 	"paxbank/client/record"
 )
 
-// TriesDir is the directory, in a results directory, with the tries that do not count. 1 is the
-// results directory of first tries, 2 that of second ones.
-const TriesDir = "tries"
+// AttemptsDir is the directory, in a results directory, with the attempts that do not count. 1 is the
+// results directory of first attempts, 2 that of second ones.
+const AttemptsDir = "tries"
 
-// tries is a results directory of tries that do not count, each of another set.
-type tries struct {
+// earlier is a results directory of earlier that do not count, each of another set.
+type earlier struct {
 	*Recorder
 	run      record.Run
 	verdicts []result.SetVerdict
 }
 
-// Try writes a try that does not count into a results directory of its own. number is 1 for the
-// first try of a set.
-func (r *Recorder) Try(run *record.Run, number int, set *record.Set, v *result.SetVerdict) error {
-	if number > len(r.tries) {
-		name := path.Join(TriesDir, strconv.Itoa(number))
-		if err := r.newTries(name); err != nil {
+// WriteAttempt writes an attempt that does not count into a results directory of its own. number is 1 for the
+// first attempt of a set.
+func (r *Recorder) WriteAttempt(run *record.Run, number int, set *record.Set, v *result.SetVerdict) error {
+	if number > len(r.attempts) {
+		name := path.Join(AttemptsDir, strconv.Itoa(number))
+		if err := r.newAttempts(name); err != nil {
 			return cannotWrite(name, err)
 		}
-		r.tries = append(r.tries, &tries{Recorder: NewRecorder(filepath.Join(r.dir, filepath.FromSlash(name)))})
+		r.attempts = append(r.attempts, &earlier{Recorder: NewRecorder(filepath.Join(r.dir, filepath.FromSlash(name)))})
 	}
-	t := r.tries[number-1]
+	t := r.attempts[number-1]
 	sets := append(t.run.Sets, *set)
 	t.run, t.verdicts = *run, append(t.verdicts, *v)
 	t.run.Sets, t.run.NotRun = sets, nil
-	t.run.CutOff = true // a try may have passed, and no file says so of a run before its end
+	t.run.CutOff = true // an attempt may have passed, and no file says so of a run before its end
 	return t.Write(&t.run, t.verdicts)
 }
 
-// newTries makes a results directory with the same input files, so that it can be checked again.
-func (r *Recorder) newTries(name string) error {
+// newAttempts makes a results directory with the same input files, so that it can be checked again.
+func (r *Recorder) newAttempts(name string) error {
 	root, err := os.OpenRoot(r.dir)
 	if err != nil {
 		return err
@@ -77,9 +77,9 @@ func (r *Recorder) newTries(name string) error {
 
 var verdictVerbs = map[result.Verdict]string{result.Pass: "passed", result.Fail: "failed"}
 
-// Tried says what a try came to that does not count, as the end of a sentence. and is what follows
+// Tried says what an attempt came to that does not count, as the end of a sentence. and is what follows
 // from it, such as "runs again".
-func Tried(t *record.Try, and string) string {
+func Tried(t *record.Attempt, and string) string {
 	text := cmp.Or(verdictVerbs[result.Verdict(t.Verdict)], "had no clear result")
 	switch {
 	case t.Reason != "":
@@ -99,8 +99,8 @@ func Tried(t *record.Try, and string) string {
 	return oneLine(text, maxMessage)
 }
 
-// triedTexts returns a sentence for each try of a set that does not count.
-func triedTexts(earlier []record.Try) (list []string) {
+// triedTexts returns a sentence for each attempt of a set that does not count.
+func triedTexts(earlier []record.Attempt) (list []string) {
 	for i := range earlier {
 		list = append(list, fmt.Sprintf("Attempt %d %s", i+1, Tried(&earlier[i], "does not count")))
 	}
@@ -113,7 +113,7 @@ func (s *Section) runAgain() string {
 	text := "repeated because the machine was busy"
 	for i := range s.Sets {
 		if set := &s.Sets[i]; len(set.Earlier) > 0 {
-			if slices.ContainsFunc(set.Earlier, func(t record.Try) bool { return t.Reason != "" }) {
+			if slices.ContainsFunc(set.Earlier, func(t record.Attempt) bool { return t.Reason != "" }) {
 				text = "repeated"
 			}
 			if s.isSet(set) {

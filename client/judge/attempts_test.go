@@ -107,32 +107,32 @@ func TestSlownessOfMistakes(t *testing.T) {
 
 func TestCounts(t *testing.T) {
 	aborted, unanswered := delayed(Fail), delayed(Unknown)
-	failed, unknown := record.Try{Verdict: "fail"}, record.Try{Verdict: "unknown"}
+	failed, unknown := record.Attempt{Verdict: "fail"}, record.Attempt{Verdict: "unknown"}
 	for _, c := range []struct {
 		name    string
 		v       *SetVerdict
-		earlier []record.Try
+		earlier []record.Attempt
 		want    bool
 	}{
 		{"a pass", &SetVerdict{Verdict: Pass}, nil, true},
-		{"a pass after failures", &SetVerdict{Verdict: Pass}, []record.Try{failed, unknown}, true},
+		{"a pass after failures", &SetVerdict{Verdict: Pass}, []record.Attempt{failed, unknown}, true},
 		{"aborted", aborted, nil, false},
-		{"aborted again", aborted, []record.Try{failed}, true},
-		{"aborted after an unknown result", aborted, []record.Try{unknown}, false},
+		{"aborted again", aborted, []record.Attempt{failed}, true},
+		{"aborted after an unknown result", aborted, []record.Attempt{unknown}, false},
 		{"no answer", unanswered, nil, false},
-		{"no answer after a failure", unanswered, []record.Try{failed}, false},
-		{"the last try", unanswered, []record.Try{unknown, unknown}, true},
+		{"no answer after a failure", unanswered, []record.Attempt{failed}, false},
+		{"the last try", unanswered, []record.Attempt{unknown, unknown}, true},
 		{"what no busy machine explains", &SetVerdict{Verdict: Fail}, nil, true},
 	} {
-		if got := isFinalTry(c.v, c.earlier); got != c.want {
+		if got := isFinalAttempt(c.v, c.earlier); got != c.want {
 			t.Errorf("%s: %v, want %v", c.name, got, c.want)
 		}
 	}
 }
 
-func TestAnOverlappedTryUsesUpNone(t *testing.T) {
+func TestAnOverlappedAttemptUsesUpNone(t *testing.T) {
 	for _, overlapped := range []bool{false, true} {
-		if isFinalTry(delayed(Fail), []record.Try{{Verdict: string(Fail), Overlapped: overlapped}}) == overlapped {
+		if isFinalAttempt(delayed(Fail), []record.Attempt{{Verdict: string(Fail), Overlapped: overlapped}}) == overlapped {
 			t.Errorf("after a failure with overlapped %t, the next one counts: %[1]t", overlapped)
 		}
 	}
@@ -141,7 +141,7 @@ func TestAnOverlappedTryUsesUpNone(t *testing.T) {
 func TestWhichReadingsADelayExplains(t *testing.T) {
 	for name, c := range map[string]struct {
 		set         string
-		void, stays bool // with stays, no later try can pass
+		void, stays bool // with stays, no later attempt can pass
 	}{
 		"a pending transfer":             {"(1,2,3) (4,5,1) || 1=7 2=13 4=10 5=10", true, false},
 		"a pending credit":               {"(1,2,3) || 1=7 2=10", true, true},
@@ -162,18 +162,18 @@ func TestWhichReadingsADelayExplains(t *testing.T) {
 		set := judgetest.ShownSet(t, outcome.Rules{}, c.set)
 		v := judge.Judge(set, nil)
 		for _, by := range []judge.Hindrance{judge.BusyMachine, judge.OwnLoad} {
-			if judge.ShouldRepeatTry(set, &v, by) != c.void || judge.Read(set, nil).LoadCouldExplain != (c.void && !c.stays) {
+			if judge.ShouldRepeatAttempt(set, &v, by) != c.void || judge.Read(set, nil).LoadCouldExplain != (c.void && !c.stays) {
 				t.Errorf("%s: %s, want void to be %t", name, v.Verdict, c.void)
 			}
 		}
 		if c.void && judge.StayedWrong(&v) != c.stays {
 			t.Errorf("%s: a later try can pass: %t", name, c.stays)
 		}
-		if judge.ShouldRepeatTry(set, &v, judge.Unhindered) {
+		if judge.ShouldRepeatAttempt(set, &v, judge.Unhindered) {
 			t.Errorf("%s: void although nothing held it up", name)
 		}
 		set.Console.Exit = "exit status 2"
-		if v = judge.Judge(set, nil); judge.ShouldRepeatTry(set, &v, judge.OwnLoad) {
+		if v = judge.Judge(set, nil); judge.ShouldRepeatAttempt(set, &v, judge.OwnLoad) {
 			t.Errorf("%s: void although the program crashed", name)
 		}
 	}
@@ -206,14 +206,14 @@ func delayed(verdict Verdict) *SetVerdict {
 	return &SetVerdict{Verdict: verdict, Checks: []Check{{Verdict: verdict}}, DelayExplains: true}
 }
 
-// isFinalTry reports whether a try on nodes counts, however busy the machine was. earlier are the discarded tries.
-func isFinalTry(verdict *SetVerdict, earlier []record.Try) bool {
-	return !judge.ShouldRepeatTry(&record.Set{Earlier: earlier}, verdict, judge.BusyMachine)
+// isFinalAttempt reports whether an attempt on nodes counts, however busy the machine was. earlier are the discarded attempts.
+func isFinalAttempt(verdict *SetVerdict, earlier []record.Attempt) bool {
+	return !judge.ShouldRepeatAttempt(&record.Set{Earlier: earlier}, verdict, judge.BusyMachine)
 }
 
 func TestAPassAfterASlowStallIsVoidOnlyUnderLoad(t *testing.T) {
 	passed := &result.SetVerdict{Verdict: result.Pass}
-	twoTries := []record.Try{{Verdict: "pass"}, {Verdict: "pass"}}
+	twoAttempts := []record.Attempt{{Verdict: "pass"}, {Verdict: "pass"}}
 	for _, c := range []struct {
 		set       record.Set
 		hindrance judge.Hindrance
@@ -221,11 +221,11 @@ func TestAPassAfterASlowStallIsVoidOnlyUnderLoad(t *testing.T) {
 	}{
 		{record.Set{SlowStall: true}, judge.OwnLoad, true},
 		{record.Set{SlowStall: true}, judge.BusyMachine, true},
-		{record.Set{SlowStall: true, Earlier: twoTries}, judge.BusyMachine, false},
+		{record.Set{SlowStall: true, Earlier: twoAttempts}, judge.BusyMachine, false},
 		{record.Set{SlowStall: true}, judge.Unhindered, false},
 		{record.Set{}, judge.OwnLoad, false},
 	} {
-		if got := judge.ShouldRepeatTry(&c.set, passed, c.hindrance); got != c.want {
+		if got := judge.ShouldRepeatAttempt(&c.set, passed, c.hindrance); got != c.want {
 			t.Errorf("slow stall %v, hindrance %d, %d earlier: %v", c.set.SlowStall, c.hindrance, len(c.set.Earlier), got)
 		}
 	}

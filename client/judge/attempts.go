@@ -12,39 +12,39 @@ import (
 	"paxbank/client/support/lists"
 )
 
-// A try is one attempt to run a set. A correct bank can miss its deadlines on a busy machine, so a try that does not
-// pass may be void: it does not count, and the set runs again. This file has the one rule for that. A try is void only
+// An attempt is one attempt to run a set. A correct bank can miss its deadlines on a busy machine, so an attempt that does not
+// pass may be void: it does not count, and the set runs again. This file has the one rule for that. An attempt is void only
 // if something has slowed it down, and slowness can explain all that went wrong. The findings say whether it can, and
 // never the diagnosis, which is a guess.
 //
 // A right bank can also pause by itself, as for a garbage collection, and then refuse a command. Nothing that paxbank
-// sees tells that from a mistake, but a mistake comes again. So a try that has failed only by refusals is void once.
+// sees tells that from a mistake, but a mistake comes again. So an attempt that has failed only by refusals is void once.
 
-// MaxTries is how often a set is run at most on a busy machine. A machine that is busy three times in a row stays busy.
-const MaxTries = 3
+// MaxAttempts is how often a set is run at most on a busy machine. A machine that is busy three times in a row stays busy.
+const MaxAttempts = 3
 
-// Hindrance says what has slowed a try down.
+// Hindrance says what has slowed an attempt down.
 type Hindrance int
 
 const (
-	// Unhindered means that nothing has slowed the try down.
+	// Unhindered means that nothing has slowed the attempt down.
 	Unhindered Hindrance = iota
-	// BusyMachine means programs that paxbank does not control. They may go on, so the number of tries is limited.
+	// BusyMachine means programs that paxbank does not control. They may go on, so the number of attempts is limited.
 	BusyMachine
-	// OwnLoad means other sets, other submissions, or the faults of a generated test. Such a try does not count towards
-	// MaxTries, so the caller must end with a try that runs alone.
+	// OwnLoad means other sets, other submissions, or the faults of a generated test. Such an attempt does not count towards
+	// MaxTries, so the caller must end with an attempt that runs alone.
 	OwnLoad
 )
 
-// ShouldRepeatTry reports whether a try should be discarded and repeated: it did not pass, it was slowed down or has
-// failed only by refusals, and a correct but slow bank could give the same result. Of the tries that ran alone, the
-// third or the second failure is never discarded. set.Earlier must have the tries that were discarded before.
+// ShouldRepeatAttempt reports whether an attempt should be discarded and repeated: it did not pass, it was slowed down or has
+// failed only by refusals, and a correct but slow bank could give the same result. Of the attempts that ran alone, the
+// third or the second failure is never discarded. set.Earlier must have the attempts that were discarded before.
 //
-// A try that has passed is discarded if load has kept a stall from being judged. Load can free a bank that is stuck, as
+// An attempt that has passed is discarded if load has kept a stall from being judged. Load can free a bank that is stuck, as
 // by an election that drops a leaked lock.
-func ShouldRepeatTry(set *record.Set, verdict *result.SetVerdict, hindrance Hindrance) bool {
+func ShouldRepeatAttempt(set *record.Set, verdict *result.SetVerdict, hindrance Hindrance) bool {
 	mayBeChance := hindrance != Unhindered || verdict.OnlyRefused
-	if !mayBeChance || hindrance != OwnLoad && isLastTry(verdict, set.Earlier) {
+	if !mayBeChance || hindrance != OwnLoad && isLastAttempt(verdict, set.Earlier) {
 		return false
 	}
 	if verdict.Verdict == result.Pass {
@@ -53,21 +53,21 @@ func ShouldRepeatTry(set *record.Set, verdict *result.SetVerdict, hindrance Hind
 	return delayExplains(set, verdict)
 }
 
-// isLastTry reports whether a try that ran alone has to count: it is the third try, or the second
+// isLastAttempt reports whether an attempt that ran alone has to count: it is the third try, or the second
 // one that has failed, not counting tries that ran beside other sets. Further tries would hide mistakes that show
 // only in some runs.
-func isLastTry(verdict *result.SetVerdict, earlier []record.Try) bool {
-	ranAlone := lists.Filtered(earlier, func(try record.Try) bool { return !try.Overlapped })
-	failedBefore := slices.ContainsFunc(ranAlone, func(try record.Try) bool { return try.Verdict == string(result.Fail) })
+func isLastAttempt(verdict *result.SetVerdict, earlier []record.Attempt) bool {
+	ranAlone := lists.Filtered(earlier, func(attempt record.Attempt) bool { return !attempt.Overlapped })
+	failedBefore := slices.ContainsFunc(ranAlone, func(attempt record.Attempt) bool { return attempt.Verdict == string(result.Fail) })
 	failedTwice := failedBefore && verdict.Verdict == result.Fail
-	return len(ranAlone)+1 >= MaxTries || failedTwice
+	return len(ranAlone)+1 >= MaxAttempts || failedTwice
 }
 
 // AfterReruns returns the final verdict of a generated test that has failed and was run again. The test's own faults
 // slow the bank down, so it passes after all if slowness explains the failure and all reruns have passed.
 func AfterReruns(set *record.Set, failed *result.SetVerdict, reruns []result.Verdict) result.Verdict {
 	switch {
-	case !ShouldRepeatTry(set, failed, OwnLoad) || slices.Contains(reruns, result.Fail):
+	case !ShouldRepeatAttempt(set, failed, OwnLoad) || slices.Contains(reruns, result.Fail):
 		return result.Fail
 	case len(reruns) == 0 || slices.Contains(reruns, result.Unknown) || StayedWrong(failed):
 		return result.Unknown
@@ -108,9 +108,9 @@ func isAbandonedSearch(check result.Check) bool {
 	return isSearch && check.Verdict == result.Unknown
 }
 
-// StayedWrong reports whether a try has failed for more than commands that were given up. Of a console, such a try may
+// StayedWrong reports whether an attempt has failed for more than commands that were given up. Of a console, such an attempt may
 // still be repeated: a replica that differs, or half of a transfer, looks like work under way. But paxbank has waited
-// for that work until the deadline, so the set must not pass through a later try.
+// for that work until the deadline, so the set must not pass through a later attempt.
 func StayedWrong(verdict *result.SetVerdict) bool {
 	return verdict.Verdict == result.Fail && !verdict.DelayExplains
 }

@@ -15,9 +15,9 @@ import (
 	"paxbank/client/report"
 )
 
-// When a run is checked again, the tries that do not count are still named, and each can be checked
+// When a run is checked again, the attempts that do not count are still named, and each can be checked
 // again by itself.
-func TestEarlierTries(t *testing.T) {
+func TestEarlierAttempts(t *testing.T) {
 	run, testset := recorded(t)
 	dir := t.TempDir()
 	write(t, dir, plan.TestSetInput, string(testset))
@@ -26,10 +26,10 @@ func TestEarlierTries(t *testing.T) {
 	tried.Calls[0].Outcome = outcome.Aborted
 	first := judge.Judge(&tried, nil)
 	recorder := report.NewRecorder(dir)
-	if err := recorder.Try(run, 1, &tried, &first); err != nil {
+	if err := recorder.WriteAttempt(run, 1, &tried, &first); err != nil {
 		t.Fatal(err)
 	}
-	run.Sets[0].Earlier = []record.Try{judge.TryOf(&tried, &first, 3.14)}
+	run.Sets[0].Earlier = []record.Attempt{judge.AttemptOf(&tried, &first, 3.14)}
 	var verdicts []result.SetVerdict
 	for i := range run.Sets {
 		verdicts = append(verdicts, judge.Set(&run.Sets[i], nil))
@@ -51,19 +51,19 @@ func TestEarlierTries(t *testing.T) {
 			t.Errorf("%s does not contain %q (%v)", name, want, err)
 		}
 	}
-	before := open(t, filepath.Join(dir, report.TriesDir, "1"), stricter)
+	before := open(t, filepath.Join(dir, report.AttemptsDir, "1"), stricter)
 	if len(before.Verdicts) != 1 || before.Verdicts[0].Verdict != first.Verdict || first.Verdict != result.Fail || before.Incomplete != "" {
 		t.Errorf("the first try, checked again: %+v", before)
 	}
 }
 
-func TestPassedTrySaysPassOnlyAfterTheLastSet(t *testing.T) {
+func TestPassedAttemptSaysPassOnlyAfterTheLastSet(t *testing.T) {
 	run, _ := recorded(t)
 	dir := t.TempDir()
 	want := func(when string, verdict result.Verdict) {
 		t.Helper()
 		var summary struct{ Verdict result.Verdict }
-		text, err := os.ReadFile(filepath.Join(dir, report.TriesDir, "1", report.SummaryFile))
+		text, err := os.ReadFile(filepath.Join(dir, report.AttemptsDir, "1", report.SummaryFile))
 		if err != nil || json.Unmarshal(text, &summary) != nil || summary.Verdict != verdict {
 			t.Errorf("%s, the summary of the tries says %q (%v), want %s", when, summary.Verdict, err, verdict)
 		}
@@ -72,7 +72,7 @@ func TestPassedTrySaysPassOnlyAfterTheLastSet(t *testing.T) {
 	run.Sets = run.Sets[:1]
 	verdicts := []result.SetVerdict{judge.Set(&run.Sets[0], nil)}
 	recorder := report.NewRecorder(dir)
-	if err := recorder.Try(run, 1, &run.Sets[0], &verdicts[0]); err != nil {
+	if err := recorder.WriteAttempt(run, 1, &run.Sets[0], &verdicts[0]); err != nil {
 		t.Fatal(err)
 	}
 	want("during the run", result.Unknown)

@@ -13,8 +13,8 @@ import (
 	"paxbank/client/record"
 )
 
-// The grader hears of the tries that do not count, and the harness gets what restores their items.
-func TestTriesOfARandomisedSet(t *testing.T) {
+// The grader hears of the attempts that do not count, and the harness gets what restores their items.
+func TestAttemptsOfARandomisedSet(t *testing.T) {
 	dir := t.TempDir()
 	gradetest.Write(t, dir, map[string]string{"t.csv": "1,\"(11, 12, 3)\",\n"})
 	p, err := (&plan.Options{}).Read(filepath.Join(dir, "t.csv"))
@@ -28,7 +28,7 @@ func TestTriesOfARandomisedSet(t *testing.T) {
 	if got := set.Calls[0].Command.Text; got != "(11, 12, 3)" || got == sent.Set.Commands[0].Text {
 		t.Errorf("%s is recorded as %s", sent.Set.Commands[0].Text, got)
 	}
-	set.Earlier = []record.Try{{Contention: 4, Verdict: "unknown"}}
+	set.Earlier = []record.Attempt{{Contention: 4, Verdict: "unknown"}}
 	if _, err := o.After(t.Context(), nil, &set, &result.SetVerdict{}); err != nil {
 		t.Fatal(err)
 	}
