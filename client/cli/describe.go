@@ -159,7 +159,7 @@ func (x *describing) one(ctx context.Context, name string, later []string) (int,
 	}
 	path := w.opened.Description
 	if w.opened.Unproven != nil && x.flags == "" {
-		return x.askForms(ctx, w.opened)
+		return x.askLinePatterns(ctx, w.opened)
 	}
 	s, err := x.d.newRecorder(w.opened.Plan, w.project(), x.keyboard, path, x.flags)
 	if err != nil {
@@ -241,9 +241,9 @@ func (x *describing) saveAndTry(ctx context.Context, opened *grade.Opened, text 
 	return result.ExitPass, nil
 }
 
-// askForms asks only about the lines that have left sets unknown.
-func (x *describing) askForms(ctx context.Context, opened *grade.Opened) (int, error) {
-	text, err := describe.AskForms(ctx, x.keyboard, x.d.stderr, opened.ConsoleText, opened.Unproven)
+// askLinePatterns asks only about the lines that have left sets unknown.
+func (x *describing) askLinePatterns(ctx context.Context, opened *grade.Opened) (int, error) {
+	text, err := describe.AskLinePatterns(ctx, x.keyboard, x.d.stderr, opened.ConsoleText, opened.Unproven)
 	switch {
 	case ctx.Err() != nil:
 		return result.ExitInterrupted, nil

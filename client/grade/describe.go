@@ -81,7 +81,7 @@ func OpenSubmission(o Options, name string) (_ *Opened, err error) {
 		opened.Sources = append(opened.Sources, part.Path)
 	}
 	opened.Sources = slices.Compact(opened.Sources)
-	opened.Unproven = opened.class.unprovenLines(o.Dir, name, opened.Console.Forms)
+	opened.Unproven = opened.class.unprovenLines(o.Dir, name, opened.Console.LinePatterns)
 	opened.Plan, err = o.Suite.ConsolePlan()
 	return opened, err
 }
@@ -157,7 +157,7 @@ func readmeOf(dir string, files []string) string {
 
 // unprovenLines returns a line of a submission's stored runs for each form that nobody has decided yet. What a
 // program has printed in a hidden section may quote its commands, so only the place of such lines is told.
-func (g *grader) unprovenLines(class, name string, known transcript.Forms) (lines []record.Printed) {
+func (g *grader) unprovenLines(class, name string, known transcript.LinePatterns) (lines []record.Printed) {
 	dir := filepath.Join(class, "submissions", name)
 	stored, err := store.Read(filepath.Join(dir, store.GradeFile))
 	if err != nil || stored == nil {
@@ -171,13 +171,13 @@ func (g *grader) unprovenLines(class, name string, known transcript.Forms) (line
 		for _, run := range section.Runs {
 			history := filepath.Join(dir, run.Dir, record.HistoryFile)
 			for _, b := range unprovenIn(history) {
-				switch _, decided := known[b.Form]; {
+				switch _, decided := known[b.LinePattern]; {
 				case decided:
 				case public:
-					lines, known = append(lines, b), known.With(transcript.Forms{b.Form: false})
-					delete(hidden, b.Form)
+					lines, known = append(lines, b), known.With(transcript.LinePatterns{b.LinePattern: false})
+					delete(hidden, b.LinePattern)
 				default:
-					hidden[b.Form] = history
+					hidden[b.LinePattern] = history
 				}
 			}
 		}

@@ -15,8 +15,8 @@ import (
 // the set passes or fails with them and would get another verdict without them. Otherwise, or if the set broke off, it
 // returns nil.
 func (s *consoleSet) decisiveSuspects() []record.Printed {
-	knownPatterns := s.operator.Console.Forms // some may have been proven since the output was read
-	suspects := s.reading.WithForms(knownPatterns).Suspects()
+	knownPatterns := s.operator.Console.LinePatterns // some may have been proven since the output was read
+	suspects := s.reading.WithLinePatterns(knownPatterns).Suspects()
 	if suspects == nil || s.failure != nil {
 		return nil
 	}
@@ -45,7 +45,7 @@ func (s *consoleSet) verifySuspectBalances(ctx context.Context) {
 			downNodes = append(downNodes, node.ID)
 		}
 	}
-	s.operator.TestForms(ctx, suspects, downNodes) // runs the trial set
+	s.operator.TestLinePatterns(ctx, suspects, downNodes) // runs the trial set
 	s.readOutputAgain()
 
 	if stillSuspect := s.decisiveSuspects(); stillSuspect != nil {

@@ -68,7 +68,7 @@ type Console struct {
 	Untested bool `json:"untested,omitzero"`
 	// Performance is what the program says of its own speed.
 	Performance string `json:"performance,omitzero"`
-	// Unproven are wrong balances in a form that is not known to show balances. Doubt quotes the first.
+	// Unproven are wrong balances in a line pattern that is not known to show balances. Doubt quotes the first.
 	Unproven []Printed `json:"unproven,omitzero"`
 	// Outlasted is the description's `deadline`, if the set took longer. With kept balances it may still
 	// have ended and be judged.
@@ -183,8 +183,8 @@ type Printed struct {
 	Text    string `json:"text"` // of this line
 	// File is the log in nodes/ that has the line; "" for the client's output.
 	File string `json:"file,omitzero"`
-	// Form is the way in which the balance was printed. Only Console.Unproven has it.
-	Form string `json:"form,omitzero"`
+	// LinePattern is the way in which the balance was printed. Only Console.Unproven has it.
+	LinePattern string `json:"form,omitzero"`
 	// ByPosition: the console has not named the node, so Node follows from the order of the lines.
 	ByPosition bool `json:"by_position,omitzero"`
 }

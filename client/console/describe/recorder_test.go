@@ -135,7 +135,7 @@ func (f *fixture) hold(draft *Draft, script ...[2]string) (*Recorder, string, er
 	return s, p.all.String(), err
 }
 
-func TestPersonCorrectsCommandsAndTeachesAForm(t *testing.T) {
+func TestPersonCorrectsCommandsAndTeachesALinePattern(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	s, seen, err := f.hold(&Draft{},
@@ -319,8 +319,8 @@ func TestDraftThatCannotBeRead(t *testing.T) {
 func TestAnswersAboutLinesAreKept(t *testing.T) {
 	keyboard := operator.NewKeyboard(strings.NewReader("perhaps\nn\n"), false)
 	defer keyboard.Close()
-	lines := []record.Printed{{Balance: 14, Text: "n3: 14 gone", Form: "_ : # gone"}, {Form: "known"}}
-	text, err := AskForms(t.Context(), keyboard, io.Discard, "start: ./bank\nforms: {known: yes}\n", lines)
+	lines := []record.Printed{{Balance: 14, Text: "n3: 14 gone", LinePattern: "_ : # gone"}, {LinePattern: "known"}}
+	text, err := AskLinePatterns(t.Context(), keyboard, io.Discard, "start: ./bank\nforms: {known: yes}\n", lines)
 	if want := "start: ./bank\nforms: {'_ : # gone': no, 'known': yes}\n"; err != nil || text != want {
 		t.Errorf("got %q, %v", text, err)
 	}

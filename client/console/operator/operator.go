@@ -56,14 +56,14 @@ func (s *Setting) fillDefaults() {
 
 // Operator starts one program again and again, and keeps what it finds out about its description.
 type Operator struct {
-	// Options are those of every session. Console gains the patterns and forms that are found.
+	// Options are those of every session. Console gains the patterns and line patterns that are found.
 	Options
 	setting Setting
 
 	known  trust.Machine
 	next   trust.Action    // what Prepare has found that the next Start must do
 	trial  *Trial          // of the last calibration, or nil
-	tested map[string]bool // the forms that TestForms has tried
+	tested map[string]bool // the line patterns that TestForms has tried
 	ports  *sharedPorts
 }
 

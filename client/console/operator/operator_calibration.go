@@ -61,7 +61,7 @@ func (op *Operator) calibrate(ctx context.Context) (trust.Calibration, error) {
 		derived.Deadline = op.Console.Deadline // the runs of a search differ in that
 		op.Console = &derived
 	}
-	op.Console = op.Console.WithForms(t.Forms)
+	op.Console = op.Console.WithLinePatterns(t.LinePatterns)
 	op.ports.worked(t.Listened)
 
 	if op.setting.CrossShard && t.WarmUp == 0 && !remembered {

@@ -10,18 +10,20 @@ import (
 	"paxbank/client/record"
 )
 
-// A line such as "n3: 0" may be a balance, or a client's word for a node that it cannot reach. A wrong balance in a form
-// that no calibration has shown is therefore only a suspect, until this file has tested its form.
+// A line such as "n3: 0" may be a balance, or a client's word for a node that it cannot reach. A wrong balance in a line pattern
+// that no calibration has shown is therefore only a suspect, until this file has tested its line pattern.
 
-// Prove notes forms that a set has shown to be those of balances.
-func (op *Operator) Prove(forms transcript.Forms) { op.Console = op.Console.WithForms(forms) }
+// Prove notes line patterns that a set has shown to be those of balances.
+func (op *Operator) Prove(linePatterns transcript.LinePatterns) {
+	op.Console = op.Console.WithLinePatterns(linePatterns)
+}
 
-// TestForms runs the calibration with the nodes down that have shown suspect balances, and then with those that were
-// down in their set. That proves their forms, refutes them, or settles nothing. Each form is tested once.
-func (op *Operator) TestForms(ctx context.Context, suspects []record.Printed, down []string) {
+// TestLinePatterns runs the calibration with the nodes down that have shown suspect balances, and then with those that were
+// down in their set. That proves their line patterns, refutes them, or settles nothing. Each line pattern is tested once.
+func (op *Operator) TestLinePatterns(ctx context.Context, suspects []record.Printed, down []string) {
 	var nodes []string
 	for _, b := range suspects {
-		if !op.tested[b.Form] {
+		if !op.tested[b.LinePattern] {
 			nodes = append(nodes, b.Node)
 		}
 	}
@@ -29,7 +31,7 @@ func (op *Operator) TestForms(ctx context.Context, suspects []record.Printed, do
 		return
 	}
 	for _, b := range suspects {
-		op.tested[b.Form] = true
+		op.tested[b.LinePattern] = true
 	}
 
 	c, err := op.setting.Calibration()
@@ -47,7 +49,7 @@ func (op *Operator) TestForms(ctx context.Context, suspects []record.Printed, do
 	op.setting.Step("testing a line of the output with a node down")
 	trial, err := Replay(ctx, o, c, 1)
 	if err == nil && len(trial.Seen.Parts) > 0 {
-		op.Prove(trial.Forms.With(c.Refutes(op.Console, trial.Seen.Parts[0])))
+		op.Prove(trial.LinePatterns.With(c.Refutes(op.Console, trial.Seen.Parts[0])))
 	}
 }
 

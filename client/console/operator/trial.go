@@ -25,10 +25,10 @@ type Trial struct {
 
 	// Derived has the patterns without which the balances were not understood, or is nil.
 	Derived *transcript.Change `json:"-"`
-	// Forms are those that it has proven, and Listened the ports before the steps of its start.
-	Forms    transcript.Forms     `json:"-"`
-	Listened transcript.Listening `json:"-"`
-	Seen     transcript.Observed  `json:"-"`
+	// LinePatterns are those that it has proven, and Listened the ports before the steps of its start.
+	LinePatterns transcript.LinePatterns `json:"-"`
+	Listened     transcript.Listening    `json:"-"`
+	Seen         transcript.Observed     `json:"-"`
 
 	crashed     bool     // a process has ended after all were started
 	misread     bool     // Fault is about balances, and not about a step that has failed
@@ -73,7 +73,7 @@ func (t *Trial) add(d *transcript.Console, c *transcript.Calibration, i int, par
 	t.Right += result.Right
 	t.Mistake = cmp.Or(t.Mistake, result.Mistake)
 	t.unexplained = t.unexplained || result.Unexplained
-	t.Forms = t.Forms.With(c.Proves(d, i, parts))
+	t.LinePatterns = t.LinePatterns.With(c.Proves(d, i, parts))
 	return result
 }
 

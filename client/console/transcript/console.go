@@ -76,8 +76,8 @@ type Console struct {
 
 	// Listening has the ports that are waited for before the steps of a start.
 	Listening Listening
-	// Forms are those that are known to show balances, or not to.
-	Forms Forms
+	// LinePatterns are those that are known to show balances, or not to.
+	LinePatterns LinePatterns
 	// Unconfirmed: no trial run has tested the description, so a run calibrates it before its first set.
 	Unconfirmed bool
 

@@ -40,7 +40,7 @@ func ParseConsole(name string, data []byte) (*Console, error) {
 	r.answers(c)
 	r.restart(c)
 	r.listening(c)
-	r.forms(c)
+	r.linePatterns(c)
 	r.waits(c)
 	r.readingPatterns(c)
 	return c, r.file.Err()
@@ -153,17 +153,17 @@ func (r *consoleReader) duration(f yamlfile.Fields, key string, to *time.Duratio
 	}
 }
 
-func (r *consoleReader) forms(c *Console) {
+func (r *consoleReader) linePatterns(c *Console) {
 	n := r.f["forms"]
 	if n == nil {
 		return
 	}
-	c.Forms = Forms{}
+	c.LinePatterns = LinePatterns{}
 	r.file.Pairs(n, "forms", "a mapping of patterns to yes or no", func(key, value *yaml.Node) {
 		if value.Value != "yes" && value.Value != "no" {
 			r.file.Bad(key.Line, "forms: say yes if %q shows a balance, and no if it does not", key.Value)
 		}
-		c.Forms[key.Value] = value.Value == "yes"
+		c.LinePatterns[key.Value] = value.Value == "yes"
 	})
 }
 

@@ -147,7 +147,7 @@ func (s *sample) readOutput() {
 	reading := bank.Read(s.console, &s.file.Sets[0], s.bank, s.sections["output"])
 	shown, console := &reading.shown, reading.Record.Console
 	for _, b := range shown.Balances {
-		s.printf("%s, line %d: %s", s.balance(&b), b.Line, shown.formOf(&b))
+		s.printf("%s, line %d: %s", s.balance(&b), b.Line, shown.linePatternOf(&b))
 	}
 	for _, b := range shown.Unread {
 		s.printf("unread on %s: %s", b.Node, b.Text)

@@ -25,8 +25,8 @@
 // the item of the balances below it, which is then the subject of these lines. A listing is a node's table that has only
 // the items that have changed.
 //
-// The form of a balance is the words and signs around it; the manual calls it the pattern of its line. A form is proven
-// once it has shown right balances, and refuted if it has shown something else. Only a proven form can cost points
+// The line pattern of a balance is the words and signs around it; the manual calls it the pattern of its line. A line pattern is proven
+// once it has shown right balances, and refuted if it has shown something else. Only a proven line pattern can cost points
 // (proof.go).
 //
 // # Learning

@@ -41,12 +41,12 @@ func WithFields(description string, fields ...Field) string {
 	return strings.TrimLeft(strings.Join(lines, ""), "\n")
 }
 
-// FormsField returns the field `forms`.
-func FormsField(forms Forms) Field {
+// LinePatternsField returns the field `forms`.
+func LinePatternsField(linePatterns LinePatterns) Field {
 	yesOrNo := map[bool]string{true: "yes", false: "no"}
 	var entries []string
-	for _, form := range slices.Sorted(maps.Keys(forms)) {
-		entries = append(entries, quoted(form)+": "+yesOrNo[forms[form]])
+	for _, linePattern := range slices.Sorted(maps.Keys(linePatterns)) {
+		entries = append(entries, quoted(linePattern)+": "+yesOrNo[linePatterns[linePattern]])
 	}
 	return Field{Text: "forms: {" + strings.Join(entries, ", ") + "}", Sure: true, Why: "a person said whether these show balances"}
 }

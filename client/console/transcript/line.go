@@ -105,7 +105,7 @@ func (p *lineParser) readBalances(found *findings) place {
 			}
 		}
 		if !taken {
-			found.add(p.row, at, t.value, p.formOf(t, p.terms[firstValue]))
+			found.add(p.row, at, t.value, p.linePatternOf(t, p.terms[firstValue]))
 		}
 		taken = true
 	}
@@ -125,9 +125,9 @@ func (at place) with(t term) place {
 	return place{at.node, t.item}
 }
 
-func (p *lineParser) formOf(value, firstValue term) lazyForm {
+func (p *lineParser) linePatternOf(value, firstValue term) lazyLinePattern {
 	return func() string {
-		return formOf(p.names, p.tokens[:firstValue.at], p.tokens[:value.at], value.value, p.tokens[value.at+1:])
+		return linePatternOf(p.names, p.tokens[:firstValue.at], p.tokens[:value.at], value.value, p.tokens[value.at+1:])
 	}
 }
 

@@ -33,7 +33,7 @@ func (p *lineParser) readList(found *findings) bool {
 		return false
 	}
 	for i, node := range nodes {
-		found.add(p.row, place{node.ID, p.asked}, numbers[i], plainForm("list", numbers[i]))
+		found.add(p.row, place{node.ID, p.asked}, numbers[i], plainLinePattern("list", numbers[i]))
 	}
 	return true
 }

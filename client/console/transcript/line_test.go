@@ -52,7 +52,7 @@ var forms = []string{
 	"| Server Name | Balance ($) |\n| S№ | § |", "| Server Address | Current Balance |\n| localhost:500№ | § |",
 }
 
-func TestFormsOfAnAnswer(t *testing.T) {
+func TestLinePatternsOfAnAnswer(t *testing.T) {
 	for _, form := range forms {
 		for _, item := range []string{"21", "2"} { // the latter is also a node
 			text := ""
@@ -67,7 +67,7 @@ func TestFormsOfAnAnswer(t *testing.T) {
 	}
 }
 
-func TestFormsOfSeveralNodes(t *testing.T) {
+func TestLinePatternsOfSeveralNodes(t *testing.T) {
 	for _, text := range []string{
 		"S1(8) S2(2) S3(13)", "n1 8, n2 2, n3 13", "[{S1 8} {S2 2} {S3 13}]", "Client S1 S2 S3\n21 8 2 13", "S1 S2 S3\n8 2 13\nsent 3 requests",
 		"Item | :5001 | :5002 | :5003\n21 | 8 | 2 | 13", "Balance: map[S1:8 S2:2 S3:13]", "Balances of 21: [8, 2, 13]",
@@ -79,7 +79,7 @@ func TestFormsOfSeveralNodes(t *testing.T) {
 	}
 }
 
-func TestFormsOfNamedItems(t *testing.T) {
+func TestLinePatternsOfNamedItems(t *testing.T) {
 	top := topology.Default()
 	top.ItemNames = map[int64]string{1: "A", 2: "B"}
 	balances := func(text string) (all string) {

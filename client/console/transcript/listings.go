@@ -112,8 +112,8 @@ func (l *listings) noteKept(kept []foundBalance) {
 	}
 }
 
-// complete gives those of some items that a listing lacks their initial balances. It returns the forms of that conclusion.
-func (l *listings) complete(s *sheet, items []int64) (forms []string) {
+// complete gives those of some items that a listing lacks their initial balances. It returns the line patterns of that conclusion.
+func (l *listings) complete(s *sheet, items []int64) (linePatterns []string) {
 	areListings := l.console.ChangedOnly || l.saysChanged
 	if !areListings || s.unreadLines != nil || l.names.moved {
 		return nil
@@ -131,17 +131,17 @@ func (l *listings) complete(s *sheet, items []int64) (forms []string) {
 
 	for node, line := range l.listed {
 		named, omission := l.lines.leftovers(node, rows[node])
-		form := func() string { return omission }
-		if l.console.Forms.refutes(form) {
+		linePattern := func() string { return omission }
+		if l.console.LinePatterns.refutes(linePattern) {
 			continue
 		}
-		forms = append(forms, omission)
+		linePatterns = append(linePatterns, omission)
 
 		line.Text = "not among the changed items: " + line.Text
 		for _, item := range items {
 			if _, shown := s.balances[place{node, item}]; !shown && !named[item] && l.names.holds(node, item) {
 				line.Item, line.Balance = item, l.names.bank.Balance(item)
-				s.put(line, form)
+				s.put(line, linePattern)
 			}
 		}
 	}
@@ -150,7 +150,7 @@ func (l *listings) complete(s *sheet, items []int64) (forms []string) {
 		b.Text += ", but the node's table of changed items lacks the item"
 		s.withdraw(b)
 	}
-	return forms
+	return linePatterns
 }
 
 // listBareHeadings takes a heading without rows for an empty listing.

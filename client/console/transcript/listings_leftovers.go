@@ -9,18 +9,18 @@ import (
 )
 
 // An item that a listing lacks is unchanged only if all of the listing was understood. What is left over of its lines
-// is part of the form of that conclusion, so a calibration can show that it is harmless:
+// is part of the line pattern of that conclusion, so a calibration can show that it is harmless:
 //
 //	n1: {21: 8}         missing
 //	n1: {21: 8, ...}    missing beside ...
 //	n1: {21: 8} 77      missing beside #
 
-// understood is the form of an item that is missing from a table without leftovers.
+// understood is the line pattern of an item that is missing from a table without leftovers.
 const understood = "missing"
 
-// IsOmission reports whether a form is that of an item which a table lacks.
-func IsOmission(form string) bool {
-	return form == understood || strings.HasPrefix(form, understood+" beside ")
+// IsOmission reports whether a line pattern is that of an item which a table lacks.
+func IsOmission(linePattern string) bool {
+	return linePattern == understood || strings.HasPrefix(linePattern, understood+" beside ")
 }
 
 // ellipsis marks rows that were left out. Unlike that of "Loading...", it follows no word.
@@ -76,9 +76,9 @@ func (l *listingLines) add(text, subject string, found []foundBalance) {
 	l.lastNodes, l.lastSubject = nodes, subject
 }
 
-// leftovers returns the items that a node's table names without a balance, as in "22: ?", and the form of those that
+// leftovers returns the items that a node's table names without a balance, as in "22: ?", and the line pattern of those that
 // it lacks. rows is the number of its balances.
-func (l *listingLines) leftovers(node string, rows int) (named map[int64]bool, form string) {
+func (l *listingLines) leftovers(node string, rows int) (named map[int64]bool, linePattern string) {
 	named = map[int64]bool{}
 	var left []string
 	for _, line := range l.byNode[node] {

@@ -13,36 +13,36 @@ import (
 )
 
 // A number that looks like a wrong balance may be something else, as the 14 of "n3: 14 UNAVAILABLE" is. So a set fails only
-// by balances whose form is proven, by the set itself or by a calibration. Other wrong balances are suspects, and a set
+// by balances whose line pattern is proven, by the set itself or by a calibration. Other wrong balances are suspects, and a set
 // whose verdict rests on them is unknown.
 
-// Forms says of some forms whether they show balances. Nothing is known of the others. It is never changed in place.
-type Forms map[string]bool
+// LinePatterns says of some line patterns whether they show balances. Nothing is known of the others. It is never changed in place.
+type LinePatterns map[string]bool
 
-// With returns these forms and some more. What is known already stays.
-func (f Forms) With(more Forms) Forms {
-	all := Forms{}
+// With returns these line patterns and some more. What is known already stays.
+func (f LinePatterns) With(more LinePatterns) LinePatterns {
+	all := LinePatterns{}
 	maps.Copy(all, more)
 	maps.Copy(all, f)
 	return all
 }
 
-func (f Forms) refutes(form lazyForm) bool {
+func (f LinePatterns) refutes(linePattern lazyLinePattern) bool {
 	if len(f) == 0 {
 		return false
 	}
-	shows, known := f[form()]
+	shows, known := f[linePattern()]
 	return known && !shows
 }
 
-// WithForms returns the description with what more is known of its forms. Numbers in a refuted form are not read.
-func (c *Console) WithForms(more Forms) *Console {
+// WithLinePatterns returns the description with what more is known of its line patterns. Numbers in a refuted line pattern are not read.
+func (c *Console) WithLinePatterns(more LinePatterns) *Console {
 	d := *c
-	d.Forms = c.Forms.With(more)
+	d.LinePatterns = c.LinePatterns.With(more)
 	return &d
 }
 
-// Reading is the record of a set with the forms of its balances. Only a proven form can cost points.
+// Reading is the record of a set with the line patterns of its balances. Only a proven line pattern can cost points.
 type Reading struct {
 	Record record.Set
 
@@ -52,10 +52,10 @@ type Reading struct {
 	again     func(*Console) *Reading
 }
 
-// WithForms returns the reading with what more is known of its forms. Its balances stay.
-func (r *Reading) WithForms(more Forms) *Reading {
+// WithLinePatterns returns the reading with what more is known of its line patterns. Its balances stay.
+func (r *Reading) WithLinePatterns(more LinePatterns) *Reading {
 	next := *r
-	next.console = r.console.WithForms(more)
+	next.console = r.console.WithLinePatterns(more)
 	return &next
 }
 
@@ -78,9 +78,9 @@ func (r *Reading) possible(b *record.Printed, anywhere bool) bool {
 	return false
 }
 
-// Proves returns the forms that the set has shown to be those of balances. A status code can equal one balance by
-// chance, so a form must show two different right ones, of which one has changed.
-func (r *Reading) Proves() Forms {
+// Proves returns the line patterns that the set has shown to be those of balances. A status code can equal one balance by
+// chance, so a line pattern must show two different right ones, of which one has changed.
+func (r *Reading) Proves() LinePatterns {
 	type tally struct {
 		values       map[int64]bool
 		changed      bool
@@ -91,11 +91,11 @@ func (r *Reading) Proves() Forms {
 	tallies, blind := map[string]*tally{}, blindBalances(set)
 	for i := range set.Console.Balances {
 		b := &set.Console.Balances[i]
-		form := r.shown.formOf(b)
-		if tallies[form] == nil {
-			tallies[form] = &tally{values: map[int64]bool{}}
+		linePattern := r.shown.linePatternOf(b)
+		if tallies[linePattern] == nil {
+			tallies[linePattern] = &tally{values: map[int64]bool{}}
 		}
-		count, changed := tallies[form], b.Balance != t.Balance(b.Item)
+		count, changed := tallies[linePattern], b.Balance != t.Balance(b.Item)
 		explained := !changed || mistaken || r.possible(b, true) || b.Balance == blind[b.Item] // by a right or a faulty bank
 		if !explained {
 			count.wrong++
@@ -106,10 +106,10 @@ func (r *Reading) Proves() Forms {
 		count.changed = count.changed || changed
 	}
 
-	proven := Forms{}
-	for form, count := range tallies {
+	proven := LinePatterns{}
+	for linePattern, count := range tallies {
 		if count.changed && len(count.values) > 1 && count.right >= count.wrong {
-			proven[form] = true
+			proven[linePattern] = true
 		}
 	}
 	return proven
@@ -130,21 +130,21 @@ func blindBalances(set *record.Set) map[int64]int64 {
 	return balances
 }
 
-// Suspects returns the balances that may have been misread, with their forms: the wrong ones whose form is not
+// Suspects returns the balances that may have been misread, with their line patterns: the wrong ones whose line pattern is not
 // proven, and those that were concluded from a table that was not all understood.
 func (r *Reading) Suspects() []record.Printed {
-	proven := r.console.Forms.With(r.Proves()).With(Forms{understood: true})
+	proven := r.console.LinePatterns.With(r.Proves()).With(LinePatterns{understood: true})
 	var wrong, concluded, others []record.Printed
 	anyWrong := false
 	for _, b := range r.Record.Console.Balances {
 		isWrong := !r.possible(&b, false)
 		anyWrong = anyWrong || isWrong
-		b.Form = r.shown.formOf(&b)
+		b.LinePattern = r.shown.linePatternOf(&b)
 		switch {
-		case proven[b.Form]:
+		case proven[b.LinePattern]:
 		case isWrong:
 			wrong = append(wrong, b)
-		case IsOmission(b.Form):
+		case IsOmission(b.LinePattern):
 			concluded = append(concluded, b)
 		default:
 			others = append(others, b)
@@ -157,16 +157,16 @@ func (r *Reading) Suspects() []record.Printed {
 	return append(wrong, concluded...)
 }
 
-// Without returns the reading in which the forms of some balances are not read.
+// Without returns the reading in which the line patterns of some balances are not read.
 func (r *Reading) Without(suspects []record.Printed) *Reading {
-	refuted := Forms{}
+	refuted := LinePatterns{}
 	for _, b := range suspects {
-		refuted[b.Form] = false
+		refuted[b.LinePattern] = false
 	}
-	return r.again(r.console.WithForms(refuted))
+	return r.again(r.console.WithLinePatterns(refuted))
 }
 
-// maxUnproven is the number of forms that a record keeps for staff to decide.
+// maxUnproven is the number of line patterns that a record keeps for staff to decide.
 const maxUnproven = 10
 
 // Doubted returns the record of a set whose verdict rests on suspects. It is unknown, and quotes the first.
@@ -174,46 +174,46 @@ func (r *Reading) Doubted(suspects []record.Printed) record.Set {
 	set := r.Without(suspects).Record
 	c := set.Console
 	for _, b := range suspects {
-		listed := slices.ContainsFunc(c.Unproven, func(o record.Printed) bool { return o.Form == b.Form })
+		listed := slices.ContainsFunc(c.Unproven, func(o record.Printed) bool { return o.LinePattern == b.LinePattern })
 		if !listed && len(c.Unproven) < maxUnproven {
 			c.Unproven = append(c.Unproven, b)
 		}
 	}
 	b := &suspects[0]
 	format := "it is not known whether %d is a balance in %s: %s"
-	if IsOmission(b.Form) {
+	if IsOmission(b.LinePattern) {
 		format = "it is not known whether a missing item has %d, since paxbank understood only a part of its table; %s: %s"
 	}
 	c.Doubt = fmt.Sprintf(format, b.Balance, b.Where(), b.Text)
 	return set
 }
 
-// Proves returns the forms that have shown the balances of set i, if the description has passed it.
-func (c *Calibration) Proves(d *Console, i int, parts []Part) Forms {
+// Proves returns the line patterns that have shown the balances of set i, if the description has passed it.
+func (c *Calibration) Proves(d *Console, i int, parts []Part) LinePatterns {
 	set, t := &c.Sets[i], c.Topology
 	compared := c.Compare(d, i, parts)
 	if compared.Fault != nil {
 		return nil
 	}
 	want, shown := serialBalances(set, t), d.ReadSet(parts, set, t)
-	proven, misled := Forms{}, map[string]bool{}
+	proven, misled := LinePatterns{}, map[string]bool{}
 	for _, b := range shown.Balances {
 		balance, wanted := want[b.Item]
 		switch changed := b.Balance != t.Balance(b.Item); {
 		case !wanted || !changed:
 		case b.Balance == balance || compared.Mistake != "":
-			proven[shown.formOf(&b)] = true
+			proven[shown.linePatternOf(&b)] = true
 		default:
-			misled[shown.formOf(&b)] = true
+			misled[shown.linePatternOf(&b)] = true
 		}
 	}
 
-	// A few wrong balances are the bank's. If most are wrong, their forms have more likely been misread.
+	// A few wrong balances are the bank's. If most are wrong, their line patterns have more likely been misread.
 	mostlyWrong := compared.Right*2 < compared.Read
-	maps.DeleteFunc(proven, func(form string, _ bool) bool { return misled[form] && mostlyWrong })
-	for _, form := range shown.omissions { // no balance was missing from these tables
+	maps.DeleteFunc(proven, func(linePattern string, _ bool) bool { return misled[linePattern] && mostlyWrong })
+	for _, linePattern := range shown.omissions { // no balance was missing from these tables
 		if compared.Right == compared.Read || compared.Mistake != "" {
-			proven[form] = true
+			proven[linePattern] = true
 		}
 	}
 	return proven
@@ -250,25 +250,25 @@ func (c *Calibration) canFail(d *Console) bool {
 	return d.Type == nil && c.dialect.ListsNodes() || d.Type[testset.Fail] != nil
 }
 
-// Refutes returns the forms in which failed nodes show one number for different items, which is the balance of at
+// Refutes returns the line patterns in which failed nodes show one number for different items, which is the balance of at
 // most one of them. Such a node has not answered. parts are those of the first set.
-func (c *Calibration) Refutes(d *Console, parts []Part) Forms {
+func (c *Calibration) Refutes(d *Console, parts []Part) LinePatterns {
 	set, t := &c.Sets[0], c.Topology
 	shown := d.ReadSet(parts, set, t)
-	byForm := map[string][]record.Printed{}
+	byLinePattern := map[string][]record.Printed{}
 	for _, b := range shown.Balances {
-		form := shown.formOf(&b)
-		byForm[form] = append(byForm[form], b)
+		linePattern := shown.linePatternOf(&b)
+		byLinePattern[linePattern] = append(byLinePattern[linePattern], b)
 	}
-	refuted := Forms{}
-	for form, all := range byForm {
+	refuted := LinePatterns{}
+	for linePattern, all := range byLinePattern {
 		first := all[0]
 		mayBeBalance := func(b record.Printed) bool {
 			return set.StartsLive(b.Node) || b.Balance != first.Balance || b.Balance == t.Balance(b.Item)
 		}
 		severalItems := slices.ContainsFunc(all, func(b record.Printed) bool { return b.Item != first.Item })
 		if severalItems && !slices.ContainsFunc(all, mayBeBalance) {
-			refuted[form] = false
+			refuted[linePattern] = false
 		}
 	}
 	return refuted

@@ -8,21 +8,21 @@ import (
 	"paxbank/client/record"
 )
 
-// provenPlaces has the forms that a saved output proves, and the nodes and items that it shows in them. Such an
-// output cannot be calibrated, so a form is doubted only where another one is proven.
+// provenPlaces has the line patterns that a saved output proves, and the nodes and items that it shows in them. Such an
+// output cannot be calibrated, so a line pattern is doubted only where another one is proven.
 type provenPlaces struct {
-	forms Forms
-	nodes map[string]bool
-	items map[int64]bool
+	linePatterns LinePatterns
+	nodes        map[string]bool
+	items        map[int64]bool
 }
 
 func (p *provenPlaces) add(r *Reading) {
 	if p.nodes == nil {
 		p.nodes, p.items = map[string]bool{}, map[int64]bool{}
 	}
-	p.forms = p.forms.With(r.Proves())
+	p.linePatterns = p.linePatterns.With(r.Proves())
 	for _, b := range r.Record.Console.Balances {
-		if p.forms[r.shown.formOf(&b)] {
+		if p.linePatterns[r.shown.linePatternOf(&b)] {
 			p.nodes[b.Node], p.items[b.Item] = true, true
 		}
 	}
@@ -31,7 +31,7 @@ func (p *provenPlaces) add(r *Reading) {
 // doubt returns the record of a set, which is unknown if it fails only by suspects in such places.
 func (p *provenPlaces) doubt(r *Reading) record.Set {
 	suspects := slices.DeleteFunc(r.Suspects(), func(b record.Printed) bool {
-		return IsOmission(b.Form) || !p.nodes[b.Node] && !p.items[b.Item]
+		return IsOmission(b.LinePattern) || !p.nodes[b.Node] && !p.items[b.Item]
 	})
 	fails := func(r *Reading) bool { return judge.Read(&r.Record, nil).Verdict == result.Fail }
 	if len(suspects) == 0 || !fails(r) || fails(r.Without(suspects)) {

@@ -121,9 +121,9 @@ func calibrated(t *testing.T, s style, bank *topology.Topology) *Console {
 		}
 		d = derived.Console
 	}
-	d = d.WithForms(c.Proves(d, 0, parts))
+	d = d.WithLinePatterns(c.Proves(d, 0, parts))
 	down := c.WithNodesDown(d, []string{"n3"})
-	return d.WithForms(down.Refutes(d, s.print(&down.Sets[0], bank, c.Asked(0), nil)))
+	return d.WithLinePatterns(down.Refutes(d, s.print(&down.Sets[0], bank, c.Asked(0), nil)))
 }
 
 // verdictOf judges as a run does: a verdict that rests on suspects is unknown.
@@ -137,7 +137,7 @@ func verdictOf(d *Console, set *testset.Set, bank *topology.Topology, parts []Pa
 	return verdict
 }
 
-func TestOnlyProvenFormsCostPoints(t *testing.T) {
+func TestOnlyProvenLinePatternsCostPoints(t *testing.T) {
 	bank, _ := topology.Uniform(1, 3, 300, 10)
 	count := map[string]int{}
 	for seed := range testenv.Seeds[uint64](300) {
@@ -178,7 +178,7 @@ func TestOnlyProvenFormsCostPoints(t *testing.T) {
 	}
 }
 
-func TestForms(t *testing.T) {
+func TestLinePatterns(t *testing.T) {
 	for text, want := range map[string]string{
 		"n1: 7":                              "_ : #",
 		"12:00:01 n1: -7":                    "_ : #",
@@ -192,14 +192,14 @@ func TestForms(t *testing.T) {
 	} {
 		shown := (&Console{}).Read([]Part{{Text: text, Item: "21", Asked: true}}, topology.Default())
 		at := slices.IndexFunc(shown.Balances, func(b record.Printed) bool { return b.Node == "n1" })
-		if at < 0 || shown.formOf(&shown.Balances[at]) != want {
+		if at < 0 || shown.linePatternOf(&shown.Balances[at]) != want {
 			t.Errorf("%q: read %+v, want the form %q", text, shown.Balances, want)
 		}
 	}
 }
 
-// A saved output cannot be calibrated, so only its own sets can put a form in doubt.
-func TestFormsOfASavedOutput(t *testing.T) {
+// A saved output cannot be calibrated, so only its own sets can put a line pattern in doubt.
+func TestLinePatternsOfASavedOutput(t *testing.T) {
 	bank, _ := topology.Uniform(1, 3, 30, 10)
 	set := &testset.Set{Number: 1, Live: []string{"n1", "n2"}, Commands: []testset.Command{testset.NewTransfer(bank, 21, 22, 3)}}
 	run := &Run{Sets: []*testset.Set{set}, On: []*topology.Topology{bank}, Order: setting.Free, Semantics: setting.Lenient}
@@ -210,7 +210,7 @@ func TestFormsOfASavedOutput(t *testing.T) {
 		{"{21: 7, 22: 13}", "{21: 10, 22: 10}", result.Pass},
 		{"{21: 7, 22: 13}", "{21: 14, 22: 14}", result.Fail},
 		{"{21: 7, 22: 13}", "item 21: 14 UNAVAILABLE: gone", result.Unknown},
-		{"{21: 1, 22: 2}", "{21: 10, 22: 10}", result.Fail}, // no form is proven
+		{"{21: 1, 22: 2}", "{21: 10, 22: 10}", result.Fail}, // no line pattern is proven
 	} {
 		records := run.Read(&Console{}, fmt.Sprintf("Set 1\nn1: %s\nn2: %[1]s\nn3: %s\n", c.live, c.down))
 		if got := judge.Set(&records[0], nil).Verdict; got != c.want {

@@ -19,14 +19,16 @@ type Shown struct {
 	// End is the end of the text that was not understood, or else of all.
 	End string
 
-	foreign   []record.Printed // on nodes outside the cluster of their item
-	forms     map[place]lazyForm
-	omissions []string                   // the forms of items that listings lack, or would lack
-	differing map[int64][]record.Printed // see sheet.differingReplicas
-	mixing    mixing
+	foreign      []record.Printed // on nodes outside the cluster of their item
+	linePatterns map[place]lazyLinePattern
+	omissions    []string                   // the line patterns of items that listings lack, or would lack
+	differing    map[int64][]record.Printed // see sheet.differingReplicas
+	mixing       mixing
 }
 
-func (s *Shown) formOf(b *record.Printed) string { return s.forms[place{b.Node, b.Item}]() }
+func (s *Shown) linePatternOf(b *record.Printed) string {
+	return s.linePatterns[place{b.Node, b.Item}]()
+}
 
 // Read finds the balances and views that the parts of a set show. If some parts are answers to
 // `ask`, balances come from these alone.

@@ -10,9 +10,9 @@ import (
 
 // foundBalance is a balance in a part.
 type foundBalance struct {
-	printed record.Printed
-	form    lazyForm
-	asked   int64 // the item that the part answers, or 0
+	printed     record.Printed
+	linePattern lazyLinePattern
+	asked       int64 // the item that the part answers, or 0
 	// A fraction is not whole, and a balance that contradicts another is mixed. Both take back what was read before.
 	whole, mixed bool
 	// heading is the number of the part's last node heading, from 1, if only that names the node. Otherwise it is 0.
@@ -37,11 +37,11 @@ type findings struct {
 func (f *findings) beginHeading() { clear(f.sinceHeading) }
 
 // add notes that a row has a number as the balance of a place.
-func (f *findings) add(r row, at place, number string, form lazyForm) {
+func (f *findings) add(r row, at place, number string, linePattern lazyLinePattern) {
 	owner, _ := f.names.bank.Items.Cluster(at.item)
 	at.node = f.names.inCluster(at.node, owner, f.part)
 	lacksName := at.item == 0 || at.node == "" && !f.console.OneReplica
-	if lacksName || f.console.Forms.refutes(form) {
+	if lacksName || f.console.LinePatterns.refutes(linePattern) {
 		return
 	}
 
@@ -55,7 +55,7 @@ func (f *findings) add(r row, at place, number string, form lazyForm) {
 
 	printed := f.part.quote(r, at.node)
 	printed.Item, printed.Balance = at.item, balance
-	f.all = append(f.all, foundBalance{printed: printed, form: form, asked: f.asked, whole: isWhole, mixed: mixed})
+	f.all = append(f.all, foundBalance{printed: printed, linePattern: linePattern, asked: f.asked, whole: isWhole, mixed: mixed})
 }
 
 // dropServerNumbers gives the balances of an answer to the item that was asked for, if every line has its server's own

@@ -93,7 +93,7 @@ func (f *findings) onePerNode(rows []*foundBalance) (found itemRows, ok bool) {
 	}
 	// Forms take long to find, and are needed only for rows that would change their node.
 	staysAsItIs := !found.isAmbiguous && !found.showsMixing
-	return found, staysAsItIs || lists.All(rows, func(b *foundBalance) bool { return b.form() == rows[0].form() })
+	return found, staysAsItIs || lists.All(rows, func(b *foundBalance) bool { return b.linePattern() == rows[0].linePattern() })
 }
 
 func (f *findings) isLikeLast(heading nodeHeading) bool {
@@ -157,7 +157,7 @@ func (r *Reading) HasOwnerlessRows() bool { return r.shown.mixing.ownerless != n
 func (r *Reading) ReliesOnTidyTables() bool {
 	hasRow, lacksRow := map[int64]bool{}, map[int64]bool{}
 	for _, b := range r.Record.Console.Balances {
-		if IsOmission(r.shown.formOf(&b)) {
+		if IsOmission(r.shown.linePatternOf(&b)) {
 			lacksRow[b.Item] = true
 		} else {
 			hasRow[b.Item] = true

@@ -67,7 +67,7 @@ func (r *partReader) read(counts bool) []foundBalance {
 	if len(r.found.all) == 0 && r.console.balance == nil && needsNoNode {
 		for _, number := range bareNumbers {
 			r.found.beginHeading() // so the last one counts, unless they are replicas
-			r.found.add(number, place{r.subject.node, r.asked}, number.text, plainForm("line", number.text))
+			r.found.add(number, place{r.subject.node, r.asked}, number.text, plainLinePattern("line", number.text))
 		}
 	}
 	r.found.dropServerNumbers()
@@ -156,7 +156,7 @@ func (r *partReader) byPattern(rows []row) {
 		r.row = rows[strings.Count(text[:begin], "\n")] // the one with the number is quoted
 		number := numberAround(text, begin, end)
 		r.found.beginHeading()
-		r.found.add(r.row, at, number, formAt(r.names, text, firstBalance, begin, end, number))
+		r.found.add(r.row, at, number, linePatternAt(r.names, text, firstBalance, begin, end, number))
 	}
 }
 
@@ -202,7 +202,7 @@ func (r *partReader) byLine() {
 	r.belowNode = false
 	if number, ok := r.bareNumber(); ok {
 		if belowNode {
-			r.found.add(r.row, r.subject, number, plainForm("line", number))
+			r.found.add(r.row, r.subject, number, plainLinePattern("line", number))
 		}
 		return
 	}

@@ -19,9 +19,9 @@ type place struct {
 type sheet struct {
 	names *names
 
-	balances map[place]record.Printed
-	forms    map[place]lazyForm
-	answered map[place]bool // the balance is from the answer about its item, and not from a table
+	balances     map[place]record.Printed
+	linePatterns map[place]lazyLinePattern
+	answered     map[place]bool // the balance is from the answer about its item, and not from a table
 	// byPosition has the items whose replicas have no names.
 	byPosition map[int64]bool
 
@@ -33,7 +33,7 @@ type sheet struct {
 
 func newSheet(n *names) *sheet {
 	return &sheet{
-		names: n, balances: map[place]record.Printed{}, forms: map[place]lazyForm{},
+		names: n, balances: map[place]record.Printed{}, linePatterns: map[place]lazyLinePattern{},
 		answered: map[place]bool{}, byPosition: map[int64]bool{}, unread: map[place]record.Printed{},
 	}
 }
@@ -60,7 +60,7 @@ func (s *sheet) keep(p *Part, found []foundBalance) (kept []foundBalance) {
 				s.byPosition[at.item] = true
 				delete(s.balances, place{item: at.item})
 			}
-			s.put(b.printed, b.form)
+			s.put(b.printed, b.linePattern)
 			s.answered[at] = at.item == b.asked
 			delete(s.unread, at)
 			kept = append(kept, b)
@@ -74,9 +74,9 @@ func (s *sheet) keep(p *Part, found []foundBalance) (kept []foundBalance) {
 	return kept
 }
 
-func (s *sheet) put(b record.Printed, form lazyForm) {
+func (s *sheet) put(b record.Printed, linePattern lazyLinePattern) {
 	at := place{b.Node, b.Item}
-	s.balances[at], s.forms[at] = b, form
+	s.balances[at], s.linePatterns[at] = b, linePattern
 }
 
 // withdraw makes the balance of a place unknown, because of a line that was printed about it.
@@ -91,12 +91,12 @@ func (s *sheet) withdraw(line record.Printed) {
 func (s *sheet) shown(set *testset.Set) Shown {
 	byLine := func(a, b record.Printed) int { return a.Compare(&b) }
 	return Shown{
-		Balances:  withoutErrorValues(slices.SortedFunc(maps.Values(s.balances), byLine), set),
-		Unread:    slices.SortedFunc(maps.Values(s.unread), byLine),
-		foreign:   s.foreign,
-		forms:     s.forms,
-		mixing:    s.mixing,
-		differing: s.differingReplicas(),
+		Balances:     withoutErrorValues(slices.SortedFunc(maps.Values(s.balances), byLine), set),
+		Unread:       slices.SortedFunc(maps.Values(s.unread), byLine),
+		foreign:      s.foreign,
+		linePatterns: s.linePatterns,
+		mixing:       s.mixing,
+		differing:    s.differingReplicas(),
 	}
 }
 

@@ -57,7 +57,7 @@ func (f *findings) mayBeReplicas(lines []*foundBalance, clusterSize int) bool {
 	first, last := lines[0], lines[len(lines)-1]
 	isAnswer := f.part.Asked && !slices.ContainsFunc(f.console.Ask, Command.Unasked)
 	standTogether := last.printed.Line-first.printed.Line < clusterSize
-	return (isAnswer || standTogether) && lists.All(lines, func(b *foundBalance) bool { return b.form() == first.form() })
+	return (isAnswer || standTogether) && lists.All(lines, func(b *foundBalance) bool { return b.linePattern() == first.linePattern() })
 }
 
 func nodesOf(bank *topology.Topology, item int64) []string {

@@ -36,7 +36,7 @@ func (b *Bank) Record(c *Console, set *testset.Set, t *topology.Topology, parts 
 	return b.Read(c, set, t, parts).Record
 }
 
-// Read is Record with the forms of the balances. The result is valid until Ended is called.
+// Read is Record with the line patterns of the balances. The result is valid until Ended is called.
 func (b *Bank) Read(c *Console, set *testset.Set, t *topology.Topology, parts []Part) *Reading {
 	if !b.Keep || b.last != t { // another topology is another bank
 		b.carry, b.last, b.missed = onconsole.Carry{}, t, map[string]int{}

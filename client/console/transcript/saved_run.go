@@ -44,7 +44,7 @@ func (r *Run) Read(c *Console, text string) (records []record.Set) {
 		ran, parts = r.Only, c.Split(text, r.Only, r.On[0])
 	}
 
-	// A later set may prove the form of an earlier one. So a first pass collects the proofs, and a second one applies them.
+	// A later set may prove the line pattern of an earlier one. So a first pass collects the proofs, and a second one applies them.
 	var proven provenPlaces
 	suspected := false
 	records = r.records(c, ran, parts, func(reading *Reading) record.Set {
@@ -55,7 +55,7 @@ func (r *Run) Read(c *Console, text string) (records []record.Set) {
 	if !suspected {
 		return records
 	}
-	return r.records(c.WithForms(proven.forms), ran, parts, proven.doubt)
+	return r.records(c.WithLinePatterns(proven.linePatterns), ran, parts, proven.doubt)
 }
 
 // records reads the sets that ran, and returns what accept makes of the wanted ones.

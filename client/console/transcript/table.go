@@ -201,7 +201,7 @@ func (t *table) readRow(r row, cells []cell, subject place, found *findings) boo
 				found.beginHeading()
 			}
 			at := place{cmp.Or(col.of.node, subject.node), cmp.Or(col.of.item, subject.item)}
-			found.add(r, at, text, plainForm("cell", strings.ToLower(c.text)))
+			found.add(r, at, text, plainLinePattern("cell", strings.ToLower(c.text)))
 			belongs = true
 		}
 	}

@@ -61,7 +61,7 @@ func (t *Teacher) Balance(item string, balance int64, node string) ([]Field, err
 // returns nil if none reads the example.
 func (t *Teacher) best(parts []Part, candidates []patterns, isExample func(record.Printed) bool) []Field {
 	plain := *t.learner.base
-	plain.balance, plain.nodePart, plain.itemPart, plain.Forms, plain.OneReplica = nil, nil, nil, nil, false
+	plain.balance, plain.nodePart, plain.itemPart, plain.LinePatterns, plain.OneReplica = nil, nil, nil, nil, false
 	if fields := t.bestWith(&plain, parts, candidates, isExample); fields != nil {
 		return fields
 	}
@@ -89,8 +89,8 @@ func (t *Teacher) bestWith(c *Console, parts []Part, candidates []patterns, isEx
 		}
 
 		if score := t.plausible(shown.Balances) - len(shown.Unread); fields == nil || score > most {
-			proven := Forms{shown.formOf(&shown.Balances[example]): true}.With(t.learner.base.Forms) // by the person's word
-			most, fields = score, append(candidate.fields(taught), FormsField(proven))
+			proven := LinePatterns{shown.linePatternOf(&shown.Balances[example]): true}.With(t.learner.base.LinePatterns) // by the person's word
+			most, fields = score, append(candidate.fields(taught), LinePatternsField(proven))
 		}
 	}
 	return fields

@@ -27,7 +27,7 @@ func glanced(r *Recording, run *Run, fields []Field) string {
 }
 
 // The bank has lost the receiver's money, so that only the example can say where the balances are.
-func TestOneExampleTeachesAForm(t *testing.T) {
+func TestOneExampleTeachesALinePattern(t *testing.T) {
 	const want = "n1/21=7(7) n1/22=10(13) n2/21=7(7) n2/22=10(13)"
 	for name, form := range map[string]struct{ heading, entry string }{
 		"in a line":            {"", "09:07:21 <R%[1]d> %[2]d ~ %[3]d\n"},

@@ -117,7 +117,7 @@ type Set struct {
 	First, Announced bool
 	// Early: it began so soon after the start that a first election may not have ended.
 	Early bool
-	// Suspects: its verdict rests on balances in a form that is not proven.
+	// Suspects: its verdict rests on balances in a line pattern that is not proven.
 	Suspects bool
 	// Unready: it began before a port listened that had listened whenever the program worked.
 	Unready bool

@@ -189,7 +189,7 @@ func TestNumberOfAFailedNodeIsTested(t *testing.T) {
 	}
 }
 
-func TestCalibrationDerivesAForm(t *testing.T) {
+func TestCalibrationDerivesALinePattern(t *testing.T) {
 	t.Parallel()
 	show := func(p *process, node, _, balance int, _ bool) {
 		p.printf("{\n  \"round\": 3,\n  \"cash\": %d,\n  \"copy\": \"R%d\"\n}\n", balance, node)

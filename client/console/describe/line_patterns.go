@@ -11,19 +11,19 @@ import (
 	"paxbank/client/support/escape"
 )
 
-// AskForms asks of each line whether it shows a balance, and returns the description with the answers.
-func AskForms(ctx context.Context, k *operator.Keyboard, out io.Writer, description string, lines []record.Printed) (string, error) {
+// AskLinePatterns asks of each line whether it shows a balance, and returns the description with the answers.
+func AskLinePatterns(ctx context.Context, k *operator.Keyboard, out io.Writer, description string, lines []record.Printed) (string, error) {
 	c, err := parse(description)
 	if err != nil {
 		return "", err
 	}
-	forms := c.Forms
+	linePatterns := c.LinePatterns
 	for _, b := range lines {
-		if _, known := forms[b.Form]; known {
+		if _, known := linePatterns[b.LinePattern]; known {
 			continue
 		}
 		question := fmt.Sprintf("Is %d a balance here?", b.Balance)
-		if transcript.IsOmission(b.Form) {
+		if transcript.IsOmission(b.LinePattern) {
 			question = "Does this table list all items that have changed?"
 		}
 		fmt.Fprintf(out, "\nThe program has printed (%s):\n    %s\n", b.Where(), escape.Text(b.Text))
@@ -31,7 +31,7 @@ func AskForms(ctx context.Context, k *operator.Keyboard, out io.Writer, descript
 		if err != nil {
 			return "", err
 		}
-		forms = forms.With(transcript.Forms{b.Form: shows})
+		linePatterns = linePatterns.With(transcript.LinePatterns{b.LinePattern: shows})
 	}
-	return transcript.WithFields(description, transcript.FormsField(forms)), nil
+	return transcript.WithFields(description, transcript.LinePatternsField(linePatterns)), nil
 }

@@ -7,22 +7,22 @@ import (
 	"unicode"
 )
 
-// A form is the way in which a balance was printed: the words around it, and the separators in the number. Names,
+// A line pattern is the way in which a balance was printed: the words around it, and the separators in the number. Names,
 // times, the sign and the count of digits are no part of it. It is written with _ for the last name and # for digits:
 //
 //	Server 1: {21: 8, 22: 12}                 server _ : #
 //	n3: 14 UNAVAILABLE: nobody listens there  _ : # unavailable nobody listens there
 //
-// All entries of a list have the same form, so that one of them can prove the others.
+// All entries of a list have the same line pattern, so that one of them can prove the others.
 
-// lazyForm computes a form. Few are needed of a table that has all items of the bank.
-type lazyForm func() string
+// lazyLinePattern computes a line pattern. Few are needed of a table that has all items of the bank.
+type lazyLinePattern func() string
 
 // digitGroups are the digits of a number, with any number of groups of thousands.
 var digitGroups = regexp.MustCompile(`\d+(?:([,\p{Zs}'’])\d{3}\b)*`)
 
-// numberForm gives # for -8 and $12, #.# for 8.00, and #,# for 1,000,000.
-func numberForm(number string) string {
+// numberLinePattern gives # for -8 and $12, #.# for 8.00, and #,# for 1,000,000.
+func numberLinePattern(number string) string {
 	number = strings.TrimLeftFunc(number, func(r rune) bool { return !unicode.IsDigit(r) && r != '.' })
 	return digitGroups.ReplaceAllStringFunc(number, func(digits string) string {
 		if separator := digitGroups.FindStringSubmatch(digits)[1]; separator != "" {
@@ -56,26 +56,26 @@ func afterLastName(n *names, tokens []token) int {
 	return end
 }
 
-// formOf returns the form of a number between some tokens. lead are those before the first balance of its line.
-func formOf(n *names, lead, before []token, number string, after []token) string {
+// linePatternOf returns the line pattern of a number between some tokens. lead are those before the first balance of its line.
+func linePatternOf(n *names, lead, before []token, number string, after []token) string {
 	lead = lead[:afterLastName(n, lead)]
 	leadWords := fixedWords(n, withoutSilentNodes(n, lead))
 
-	form := append(slices.Clone(leadWords), "_")
+	linePattern := append(slices.Clone(leadWords), "_")
 	for _, t := range before[afterLastName(n, before):] {
 		if !opening[t.key] && !closing[t.key] {
-			form = append(form, t.key)
+			linePattern = append(linePattern, t.key)
 		}
 	}
-	form = append(form, numberForm(number))
+	linePattern = append(linePattern, numberLinePattern(number))
 
 	nextEntry := slices.IndexFunc(after, func(t token) bool { return varies(n, t) })
 	if nextEntry < 0 {
-		return strings.Join(append(form, fixedWords(n, after)...), " ")
+		return strings.Join(append(linePattern, fixedWords(n, after)...), " ")
 	}
 	introducesEntry := func(w string) bool { return slices.Contains(leadWords, w) }
 	following := slices.DeleteFunc(fixedWords(n, after[:nextEntry]), introducesEntry)
-	return strings.Join(append(form, following...), " ")
+	return strings.Join(append(linePattern, following...), " ")
 }
 
 // withoutSilentNodes drops the entries of nodes that have no balance, as in "n1: down, n2: 8".
@@ -98,21 +98,21 @@ func withoutSilentNodes(n *names, lead []token) []token {
 	return slices.Concat(lead[:first], lead[last:])
 }
 
-// formContext is how much text on each side of a number is looked at, where it is not split into tokens anyway.
-const formContext = 120
+// linePatternContext is how much text on each side of a number is looked at, where it is not split into tokens anyway.
+const linePatternContext = 120
 
-// formAt returns the form of the number between two offsets of a text. first is where its first balance begins.
-func formAt(n *names, text string, first, begin, end int, number string) lazyForm {
+// linePatternAt returns the line pattern of the number between two offsets of a text. first is where its first balance begins.
+func linePatternAt(n *names, text string, first, begin, end int, number string) lazyLinePattern {
 	return func() string {
-		lead, before := text[:min(first, formContext)], text[max(0, begin-formContext):begin]
-		after, _, _ := strings.Cut(text[end:min(end+formContext, len(text))], "\n")
+		lead, before := text[:min(first, linePatternContext)], text[max(0, begin-linePatternContext):begin]
+		after, _, _ := strings.Cut(text[end:min(end+linePatternContext, len(text))], "\n")
 		after = after[len(numberTail.FindString(after)):]
 		after = after[len(continuation(after)):]
-		return formOf(n, tokens(lead), tokens(strings.TrimRight(before, "-−")), number, tokens(after))
+		return linePatternOf(n, tokens(lead), tokens(strings.TrimRight(before, "-−")), number, tokens(after))
 	}
 }
 
-// plainForm is the form of a number that stands alone, in a line, a list or the cell of a table.
-func plainForm(where, number string) lazyForm {
-	return func() string { return where + " " + numberForm(number) }
+// plainLinePattern is the line pattern of a number that stands alone, in a line, a list or the cell of a table.
+func plainLinePattern(where, number string) lazyLinePattern {
+	return func() string { return where + " " + numberLinePattern(number) }
 }
