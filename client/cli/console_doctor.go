@@ -30,15 +30,15 @@ func (c *doctorCommand) examineConsole(d *cli) (int, error) {
 	if err != nil {
 		return result.ExitUsage, err
 	}
-	trial := &operator.Trial{Fault: operator.Uncalibrated(description)}
-	if trial.Fault == nil {
+	trial := &operator.Trial{Defect: operator.Uncalibrated(description)}
+	if trial.Defect == nil {
 		if trial, err = c.calibrate(d, p, description); err != nil {
 			return codeOf(err), err
 		}
 	}
 	code, text := result.ExitPass, fmt.Sprintf("works: %d of %d balances of the calibration set are right", trial.Right, trial.Read)
-	if trial.Fault != nil {
-		code, text = result.ExitFail, "does not work; "+trial.Fault.String()
+	if trial.Defect != nil {
+		code, text = result.ExitFail, "does not work; "+trial.Defect.String()
 	} else if trial.Mistake != "" {
 		code, text = result.ExitFail, "works, and the bank has a bug: it "+trial.Mistake
 	}

@@ -43,9 +43,9 @@ func (a *attempt) resume(earlier *score.SectionResult) {
 	}
 
 	a.result.Runs = slices.Clone(finishedRuns(earlier))
-	for _, fault := range earlier.Faults {
-		if len(a.result.Runs) > 0 && slices.Contains([]score.FaultKind{score.Mismatch, score.Doubt, score.Remark}, fault.Kind) {
-			a.result.Faults = append(a.result.Faults, fault)
+	for _, disruption := range earlier.Disruptions {
+		if len(a.result.Runs) > 0 && slices.Contains([]score.DisruptionKind{score.Mismatch, score.Doubt, score.Remark}, disruption.Kind) {
+			a.result.Disruptions = append(a.result.Disruptions, disruption)
 		}
 	}
 }
@@ -61,11 +61,11 @@ func finishedRuns(r *score.SectionResult) []score.SectionRun {
 // lastRun returns the run that is being performed.
 func (a *attempt) lastRun() *score.SectionRun { return &a.result.Runs[len(a.result.Runs)-1] }
 
-// addFaults notes the faults that the attempt does not have yet.
-func (a *attempt) addFaults(faults []score.Fault) {
-	for _, fault := range faults {
-		if !slices.Contains(a.result.Faults, fault) {
-			a.result.Faults = append(a.result.Faults, fault)
+// addDisruptions notes the disruptions that the attempt does not have yet.
+func (a *attempt) addDisruptions(disruptions []score.Disruption) {
+	for _, disruption := range disruptions {
+		if !slices.Contains(a.result.Disruptions, disruption) {
+			a.result.Disruptions = append(a.result.Disruptions, disruption)
 		}
 	}
 }
@@ -88,21 +88,21 @@ func (a *attempt) fail(err error, o score.Outcome, tools func() string) {
 // if there is none, so that the lost points are final.
 func (a *attempt) withhold(o score.Outcome) bool {
 	r := &a.result
-	r.Faults = o.Faults
-	switch ruling, fault := score.Decide(o); ruling {
+	r.Disruptions = o.Disruptions
+	switch ruling, disruption := score.Decide(o); ruling {
 	case score.Void:
-		r.Status, r.Note = score.Broken, fault.String()
+		r.Status, r.Note = score.Broken, disruption.String()
 	case score.Retry, score.NeedsLook:
-		r.Status, r.Note, r.Review = score.Open, fault.String(), &fault.Review
+		r.Status, r.Note, r.Review = score.Open, disruption.String(), &disruption.Review
 	default:
 		return false
 	}
 	return true
 }
 
-func breakdown(err error) score.Fault {
+func breakdown(err error) score.Disruption {
 	if errors.Is(err, syscall.ENOSPC) {
-		return score.NewFault(score.Breakdown, score.FullDisk, err.Error())
+		return score.NewDisruption(score.Breakdown, score.FullDisk, err.Error())
 	}
-	return score.NewFault(score.Breakdown, score.GraderFailed, err.Error())
+	return score.NewDisruption(score.Breakdown, score.GraderFailed, err.Error())
 }

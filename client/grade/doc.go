@@ -24,7 +24,7 @@
 // are not part of it: scores are calculated again from the stored runs. Neither is the expected file: if it has
 // changed, the histories of the runs are checked again.
 //
-// A section that has to run gets an attempt (attempts.go). The stages report the faults of others, and score.Decide
+// A section that has to run gets an attempt (attempts.go). The stages report the disruptions, and score.Decide
 // says what the attempt is worth then. score.Offer says whether it takes the place of the earlier result. grade.json
 // is stored after every set, and the reports at the end (gradefile.go). sim_test.go tests all this with generated histories.
 //

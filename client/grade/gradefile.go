@@ -144,7 +144,7 @@ func (f *gradeFile) recheck(i int) error {
 		return err
 	}
 	switch err := store.Recheck(r, sec, f.folder.Dir); {
-	case disk.MachineFault(err):
+	case disk.IsMachineError(err):
 		r.Expected = ""
 		return err
 	case err != nil:

@@ -130,7 +130,7 @@ func (f *gradeFile) lostWithAnotherCompiler(r *score.SectionResult) bool {
 // due reports whether a section has to run. docs/reference/grading.md lists the same reasons.
 func (f *gradeFile) due(r *score.SectionResult) bool {
 	ruling, _ := score.RulingOn(r)
-	unfetched := slices.ContainsFunc(r.Faults, func(fault score.Fault) bool { return fault.Reason == score.NotFetched })
+	unfetched := slices.ContainsFunc(r.Disruptions, func(disruption score.Disruption) bool { return disruption.Reason == score.NotFetched })
 	fetchMayHelp := f.class.Fetch && unfetched && ruling != score.Stands
 	return !isCurrent(r) || r.Again || score.AwaitsRetry(r) || fetchMayHelp
 }
@@ -150,28 +150,28 @@ func (f *gradeFile) begin(i int, how intake.Commands, supplied string) *attempt 
 	return a
 }
 
-// postpone ends the attempts of sections that have run, as long as the fault that they wait for stays, and returns the
+// postpone ends the attempts of sections that have run, as long as the disruption that they wait for stays, and returns the
 // others. Another run would be no more final, and a bank that fails by chance could try its luck at every grading.
-func (f *gradeFile) postpone(attempts []*attempt, faults []score.Fault) (open []*attempt) {
-	if !score.MayGoAway(faults) || f.class.Again {
+func (f *gradeFile) postpone(attempts []*attempt, disruptions []score.Disruption) (open []*attempt) {
+	if !score.MayGoAway(disruptions) || f.class.Again {
 		return attempts
 	}
 	for _, a := range attempts {
 		switch r := &f.grade.Sections[a.index]; {
-		case !isCurrent(r), score.AwaitsRetry(r) && !stillHas(r, faults):
+		case !isCurrent(r), score.AwaitsRetry(r) && !stillHas(r, disruptions):
 			open = append(open, a)
 		case score.AwaitsRetry(r):
 			r.Replacement = nil
 		default:
-			a.withhold(score.Outcome{Ran: true, Faults: faults})
+			a.withhold(score.Outcome{Ran: true, Disruptions: disruptions})
 			f.offer(a)
 		}
 	}
 	return open
 }
 
-// stillHas reports whether the fault that a result waits for is among those of a new build.
-func stillHas(r *score.SectionResult, faults []score.Fault) bool {
+// stillHas reports whether the disruption that a result waits for is among those of a new build.
+func stillHas(r *score.SectionResult, disruptions []score.Disruption) bool {
 	_, awaited := score.RulingOn(r)
-	return slices.ContainsFunc(faults, func(f score.Fault) bool { return f.Kind == awaited.Kind && f.Reason == awaited.Reason })
+	return slices.ContainsFunc(disruptions, func(f score.Disruption) bool { return f.Kind == awaited.Kind && f.Reason == awaited.Reason })
 }

@@ -22,7 +22,7 @@ import (
 // errInterrupted says that staff have stopped the grading during a run.
 var errInterrupted = errors.New("the grading was interrupted")
 
-// runOnce performs the last run of a section's attempt. Its error is also among the faults of the outcome.
+// runOnce performs the last run of a section's attempt. Its error is also among the disruptions of the outcome.
 func (r *runner) runOnce(ctx context.Context, events *runEvents) (score.Outcome, error) {
 	a := events.attempt
 	sec, f, runs := a.section, a.inputs, a.result.Runs
@@ -47,14 +47,14 @@ func (r *runner) runOnce(ctx context.Context, events *runEvents) (score.Outcome,
 	}
 	stop, oomKills := r.work.watch(), r.class.oomKills()
 	end, err := r.execute(ctx, j, events)
-	faults := append(stop(), r.built.faults...)
+	disruptions := append(stop(), r.built.disruptions...)
 	if events.wasKilled() && r.class.oomKills() > oomKills {
-		faults = append(faults, score.NewFault(score.Mismatch, score.OutOfMemory, "it had not used up the memory that it may use"))
+		disruptions = append(disruptions, score.NewDisruption(score.Mismatch, score.OutOfMemory, "it had not used up the memory that it may use"))
 	}
 	disk.ShareDirs(j.Dir)
-	if slices.ContainsFunc(faults, func(f score.Fault) bool { return f.Reason == score.FilledDisk }) {
+	if slices.ContainsFunc(disruptions, func(f score.Disruption) bool { return f.Reason == score.FilledDisk }) {
 		// Its build may have filled the disk, which the run then finds full.
-		faults = slices.DeleteFunc(faults, func(f score.Fault) bool { return f.Reason == score.FullDisk })
+		disruptions = slices.DeleteFunc(disruptions, func(f score.Disruption) bool { return f.Reason == score.FullDisk })
 		if end != nil && end.NoSpace {
 			run.Note, err = score.FilledDisk.Cause(), nil
 		}
@@ -62,58 +62,58 @@ func (r *runner) runOnce(ctx context.Context, events *runEvents) (score.Outcome,
 	if err != nil {
 		return r.built.outcomeOf(err), err
 	}
-	return r.outcomeOfRun(run, j, end, faults, events.sets), nil
+	return r.outcomeOfRun(run, j, end, disruptions, events.sets), nil
 }
 
-// outcomeOfRun returns what is known of a run of so many sets that has ended. faults were seen from outside.
-func (r *runner) outcomeOfRun(run *score.SectionRun, j *worker.Job, end *worker.End, faults []score.Fault, sets int) score.Outcome {
+// outcomeOfRun returns what is known of a run of so many sets that has ended. disruptions were seen from outside.
+func (r *runner) outcomeOfRun(run *score.SectionRun, j *worker.Job, end *worker.End, disruptions []score.Disruption, sets int) score.Outcome {
 	console := j.Commands.Console != ""
 	passed := run.Passed()
 	ran := !run.NodesFailed || passed > 0 || run.Reference
 	if ranToTheEnd := ran && end.Ending == ""; ranToTheEnd && !r.work.copy.MayHaveLackedDownload(j.Dir) {
-		faults = withUnneededDownloads(faults)
+		disruptions = withUnneededDownloads(disruptions)
 	}
 	lacked, syntaxError := r.work.copy.DiagnoseRun(run, console, j.Dir)
-	faults = append(lacked, faults...)
+	disruptions = append(lacked, disruptions...)
 	if console {
 		run.SyntaxError = textfmt.OneLine(syntaxError)
 	}
-	faults = append(faults, r.faultsOfExcess(end.Excess, j.Policy.Limits)...)
+	disruptions = append(disruptions, r.disruptionsOfExcess(end.Excess, j.Policy.Limits)...)
 	if end.Ending != "" {
-		faults, run.Tools = append(faults, r.work.copy.EndingFaults(end.Ending)...), r.class.tools()
+		disruptions, run.Tools = append(disruptions, r.work.copy.EndingDisruptions(end.Ending)...), r.class.tools()
 	}
-	if slices.ContainsFunc(faults, func(f score.Fault) bool { return f.Reason == score.OtherVersion }) {
+	if slices.ContainsFunc(disruptions, func(f score.Disruption) bool { return f.Reason == score.OtherVersion }) {
 		run.Tools = r.class.tools() // another compiler then runs it again
 	}
-	faults = append(faults, end.Faults...)
+	disruptions = append(disruptions, end.Disruptions...)
 	if end.Incident != "" {
-		faults = append(faults, breakdown(errors.New(end.Incident)))
+		disruptions = append(disruptions, breakdown(errors.New(end.Incident)))
 	}
 	// A set of a console that was held up has had its further attempts.
 	if timedOut := run.OutOfTime || !console && run.TimedOut() && !end.Ended; timedOut {
 		if busy := r.class.overloaded(); busy != nil {
-			faults = append(faults, breakdown(busy))
+			disruptions = append(disruptions, breakdown(busy))
 		}
 	}
 	if !ran && len(run.Sets) == 0 && end.Ending != "" { // its build may have failed without saying so
 		r.work.copy.Forget()
 	}
-	return score.Outcome{FullPoints: passed == sets, Ran: ran, Faults: faults}
+	return score.Outcome{FullPoints: passed == sets, Ran: ran, Disruptions: disruptions}
 }
 
-// withUnneededDownloads returns the faults of a run whose build and programs have done without the downloads that failed.
-func withUnneededDownloads(faults []score.Fault) []score.Fault {
-	faults = slices.Clone(faults)
-	for i, f := range faults {
+// withUnneededDownloads returns the disruptions of a run whose build and programs have done without the downloads that failed.
+func withUnneededDownloads(disruptions []score.Disruption) []score.Disruption {
+	disruptions = slices.Clone(disruptions)
+	for i, f := range disruptions {
 		if ofDownload := f.Reason == score.DownloadFailed || f.Reason == score.NotFetched; ofDownload && f.Kind == score.Temporary {
-			faults[i].Kind = score.Doubt
+			disruptions[i].Kind = score.Doubt
 		}
 	}
-	return faults
+	return disruptions
 }
 
-// faultsOfExcess returns the fault of a program that was killed at a limit which the suite does not name.
-func (r *runner) faultsOfExcess(excess sandbox.Result, limits procgroup.Limits) []score.Fault {
+// disruptionsOfExcess returns the disruption of a program that was killed at a limit which the suite does not name.
+func (r *runner) disruptionsOfExcess(excess sandbox.Result, limits procgroup.Limits) []score.Disruption {
 	overMemory := excess == sandbox.OverMemory(limits)
 	reason := score.SandboxLimit
 	switch {
@@ -122,7 +122,7 @@ func (r *runner) faultsOfExcess(excess sandbox.Result, limits procgroup.Limits) 
 	case overMemory:
 		reason = score.DefaultMemory
 	}
-	return []score.Fault{score.NewFault(score.Mismatch, reason, string(excess))}
+	return []score.Disruption{score.NewDisruption(score.Mismatch, reason, string(excess))}
 }
 
 // execute gives a job to a worker, and notes in its run how that has ended.

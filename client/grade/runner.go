@@ -84,8 +84,8 @@ func (r *runner) section(ctx context.Context, a *attempt) (ended bool, err error
 			*run = score.SectionRun{Dir: run.Dir, Others: run.Others} // its logs stay
 			return !errors.Is(err, errInterrupted) && a.withhold(outcome), nil
 		}
-		run.Complete = !score.MayGoAway(outcome.Faults)
-		a.addFaults(outcome.Faults)
+		run.Complete = !score.MayGoAway(outcome.Disruptions)
+		a.addDisruptions(outcome.Disruptions)
 		if k < repeats {
 			r.checkpoint(a)
 		}
@@ -104,9 +104,9 @@ func cannotRun(sec *suite.Section, console string) *score.HeldError {
 
 // counts reports whether a run shows what a submission can do, even if its lost points are not final.
 func counts(o score.Outcome) bool {
-	ruling, fault := score.Decide(o)
-	ranBesideFault := ruling == score.Retry && o.Ran
-	return ruling.IsFinal() || ranBesideFault || fault.Kind == score.Mismatch
+	ruling, disruption := score.Decide(o)
+	ranBesideDisruption := ruling == score.Retry && o.Ran
+	return ruling.IsFinal() || ranBesideDisruption || disruption.Kind == score.Mismatch
 }
 
 // use says how the runs of a section use the machine.

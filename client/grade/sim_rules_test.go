@@ -137,7 +137,7 @@ func (w *world) needs(work handIn, key string) (sections, runs int) {
 func (w *world) hasRuns(g *score.Grade, work handIn, key string, settled bool) bool {
 	missing, _ := w.needs(work, key)
 	for _, r := range finishedResults(g) {
-		clean := r.Score != nil && (r.Faults == nil || *r.Score < r.Max)
+		clean := r.Score != nil && (r.Disruptions == nil || *r.Score < r.Max)
 		if r.Status == score.Graded && w.runKeys[r.Key] == key && (clean || !settled) {
 			missing--
 		}
@@ -158,7 +158,7 @@ func (w *world) hadAllSections(g *score.Grade) bool {
 	}
 	return !slices.ContainsFunc(w.read.Sections, func(sec suite.Section) bool {
 		r := g.Section(sec.Name)
-		return r == nil || r.Score == nil || r.Faults != nil || r.Inputs != sec.Inputs
+		return r == nil || r.Score == nil || r.Disruptions != nil || r.Inputs != sec.Inputs
 	})
 }
 
@@ -187,20 +187,20 @@ func (w *world) checkBuildIsDue(c command, work handIn) {
 }
 
 // checkRunIsDue: nothing runs again without a reason. known is the kind of fault that the build has shown, or "".
-func (w *world) checkRunIsDue(c command, key string, work handIn, known score.FaultKind) {
+func (w *world) checkRunIsDue(c command, key string, work handIn, known score.DisruptionKind) {
 	g := w.stored[c.Shard][work.who]
 	_, runs := w.needs(work, key)
-	faultStays := !slices.ContainsFunc(finishedResults(g), func(r score.SectionResult) bool {
-		return w.runKeys[r.Key] == key && !slices.ContainsFunc(r.Faults, func(f score.Fault) bool { return f.Kind == known })
+	disruptionStays := !slices.ContainsFunc(finishedResults(g), func(r score.SectionResult) bool {
+		return w.runKeys[r.Key] == key && !slices.ContainsFunc(r.Disruptions, func(f score.Disruption) bool { return f.Kind == known })
 	})
 	// A section that has waited for a download or for space is repeated with all its runs.
 	retried := slices.ContainsFunc(finishedResults(g), func(r score.SectionResult) bool {
-		return w.runKeys[r.Key] == key && r.Score == nil && r.Faults != nil
+		return w.runKeys[r.Key] == key && r.Score == nil && r.Disruptions != nil
 	})
 	switch {
 	case w.finishedRuns[runAt{c.Shard, key}] >= runs && !retried:
 		w.fail("a run that was finished is repeated: %s", key)
-	case faultStays && !c.Again && w.hasRuns(g, work, key, false):
+	case disruptionStays && !c.Again && w.hasRuns(g, work, key, false):
 		w.fail("the sets run again although the failure has not gone: %s", key)
 	case !w.mayRunAgain(c, work.who) && w.hasRuns(g, work, key, true):
 		w.fail("a finished section runs again without a reason: %s", key)

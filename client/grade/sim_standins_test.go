@@ -155,7 +155,7 @@ func (s *standIns) run(ctx context.Context, _ []string, j *worker.Job, _ time.Du
 		file: strings.TrimSuffix(filepath.Base(j.TestSet), ".csv"), repeats: j.Repeats, deadline: int(j.Deadline.Seconds()),
 	}
 	key := s.w.suite.runKey(s.work, sec)
-	var known score.FaultKind
+	var known score.DisruptionKind
 	switch {
 	case now == tempFull:
 		known = score.Shortage

@@ -81,7 +81,7 @@ func (s *source) unpack(handedIn intake.Submission, scratch string, limits suite
 	s.root, notes, err = handedIn.Unpack(s.unpacked, intake.Limits{Bytes: limits.Bytes, Files: limits.Files})
 	s.notice(notes...)
 	switch {
-	case err == nil || disk.MachineFault(err):
+	case err == nil || disk.IsMachineError(err):
 		return err
 	case errors.Is(err, intake.ErrTooLarge):
 		return intake.TooLarge(limits)

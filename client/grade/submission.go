@@ -95,7 +95,7 @@ func (s *submission) buildAndRun(ctx context.Context, src *source) (built, error
 	if !b.ok {
 		return b, err
 	}
-	if s.open = s.file.postpone(s.open, b.faults); len(s.open) == 0 {
+	if s.open = s.file.postpone(s.open, b.disruptions); len(s.open) == 0 {
 		return b, nil
 	}
 

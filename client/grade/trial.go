@@ -129,8 +129,8 @@ func (t *trial) verdicts(r *score.SectionResult) (lines []string, obstacle strin
 	if !waits {
 		return lines, ""
 	}
-	if ruling, fault := score.RulingOn(r); !ruling.IsFinal() {
-		return lines, fault.String()
+	if ruling, disruption := score.RulingOn(r); !ruling.IsFinal() {
+		return lines, disruption.String()
 	}
 	return lines, r.Review.Cause
 }

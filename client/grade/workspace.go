@@ -25,10 +25,10 @@ type workspace struct {
 
 // built is the result of the second stage. Its zero value stands for a build that was not reached.
 type built struct {
-	ok      bool
-	result  *score.Build  // nil if it was interrupted, or could not be tried
-	faults  []score.Fault // what others have not supplied to it
-	repairs []string
+	ok          bool
+	result      *score.Build       // nil if it was interrupted, or could not be tried
+	disruptions []score.Disruption // what others have not supplied to it
+	repairs     []string
 }
 
 // newWorkspace returns the workspace of a source. Nothing is copied yet. again builds anew what has been built before.
@@ -60,7 +60,7 @@ func (w *workspace) build(ctx context.Context, clock *machine.Allowance) (built,
 	stop := w.watch()
 	result, err := w.copy.Build(ctx, clock)
 	b := built{ok: result != nil && err == nil, result: result}
-	b.faults = append(stop(), w.copy.Faults()...)
+	b.disruptions = append(stop(), w.copy.Disruptions()...)
 	if result != nil {
 		b.repairs = w.copy.Repairs
 	}
@@ -78,21 +78,21 @@ func (w *workspace) buildAside(ctx context.Context, clock *machine.Allowance, fo
 		return b, err
 	}
 	if err := folder.TakeLogs(w.copy.Logs, build.LogFiles...); err != nil {
-		return built{faults: b.faults}, err
+		return built{disruptions: b.disruptions}, err
 	}
 	return b, err
 }
 
-// watch looks for faults of this machine while programs of the submission run. stop returns them.
-func (w *workspace) watch() (stop func() []score.Fault) {
+// watch looks for disruptions of this machine while programs of the submission run. stop returns them.
+func (w *workspace) watch() (stop func() []score.Disruption) {
 	sandboxes := sandbox.WatchIncidents(w.temp)
 	space := machine.WatchDisk(w.class.readSpace, w.temp, w.class.Programs.OrDefaults().Disk)
-	return func() []score.Fault {
-		faults := space()
+	return func() []score.Disruption {
+		disruptions := space()
 		if err := sandboxes(); err != nil {
-			faults = append(faults, breakdown(err))
+			disruptions = append(disruptions, breakdown(err))
 		}
-		return faults
+		return disruptions
 	}
 }
 
@@ -116,16 +116,16 @@ func (w *workspace) nodePolicy() *sandbox.Policy {
 // outcomeOf returns what is known of a submission after the build or a later stage has ended with an error.
 func (b built) outcomeOf(err error) score.Outcome {
 	if rejected, is := errors.AsType[*score.RejectedError](err); is {
-		return score.Outcome{Ran: b.ok, OwnFault: rejected.Certain, Faults: b.faults}
+		return score.Outcome{Ran: b.ok, FailsByItself: rejected.Certain, Disruptions: b.disruptions}
 	}
-	fault := breakdown(err)
+	disruption := breakdown(err)
 	if held, is := errors.AsType[*score.HeldError](err); is {
-		fault = score.NewFault(score.Obstacle, held.Reason, held.Detail)
+		disruption = score.NewDisruption(score.Obstacle, held.Reason, held.Detail)
 		// The error describes a missed download better than the gate does: it also has what the build printed.
-		sameCause := func(f score.Fault) bool { return f.Kind == score.Temporary && f.Reason == held.Reason }
-		if slices.ContainsFunc(b.faults, sameCause) {
-			fault.Kind = score.Temporary
+		sameCause := func(f score.Disruption) bool { return f.Kind == score.Temporary && f.Reason == held.Reason }
+		if slices.ContainsFunc(b.disruptions, sameCause) {
+			disruption.Kind = score.Temporary
 		}
 	}
-	return score.Outcome{Faults: append([]score.Fault{fault}, b.faults...)}
+	return score.Outcome{Disruptions: append([]score.Disruption{disruption}, b.disruptions...)}
 }

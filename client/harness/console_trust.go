@@ -127,7 +127,7 @@ func (s *consoleSource) completeRecord(ctx context.Context, set *consoleSet, dec
 // withholdVerdict notes in the record of a set that it must not be judged, because the calibration has failed. The
 // set is then not repeated, even if load has slowed it down.
 func (s *consoleSource) withholdVerdict(set *consoleSet) {
-	whyFailed := s.operator.Fault()
+	whyFailed := s.operator.Defect()
 	set.record.Console.Doubt = "not judged, since the description fails its calibration; " + whyFailed.String()
 	set.record.Console.DoubtExit = whyFailed.Exit
 	set.record.Console.DoubtKind = ""

@@ -130,7 +130,7 @@ func Measure(ctx context.Context, o Options) (*pace.Result, error) {
 			return nil, err
 		}
 		if m.operator.Known().Calibration() == trust.Fails && t.Verdict != result.Pass {
-			obstacle = fmt.Errorf("the description fails its calibration; %s", m.operator.Fault())
+			obstacle = fmt.Errorf("the description fails its calibration; %s", m.operator.Defect())
 			t.Verdict, t.Took = result.Unknown, 0 // the bank is not at fault
 		}
 		t.Spent = time.Since(began)

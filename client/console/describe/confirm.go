@@ -20,8 +20,8 @@ import (
 var errBack = errors.New("back to the recording")
 
 // ConfirmAlone returns the proposal for the draft's recording that a trial run confirms, or else the most likely one
-// with its fault. It is for lines from a pipe or a file, where nobody can help. The project must have been built.
-func (s *Recorder) ConfirmAlone(ctx context.Context, progress func(string)) (*transcript.Proposal, *transcript.Fault, error) {
+// with its defect. It is for lines from a pipe or a file, where nobody can help. The project must have been built.
+func (s *Recorder) ConfirmAlone(ctx context.Context, progress func(string)) (*transcript.Proposal, *transcript.Defect, error) {
 	all := s.proposals()
 	best := s.closest(all)
 	ordered := slices.Concat(all[best:best+1], all[:best], all[best+1:])
@@ -35,7 +35,7 @@ func (s *Recorder) ConfirmAlone(ctx context.Context, progress func(string)) (*tr
 
 func (s *Recorder) confirm(
 	ctx context.Context, proposals []*transcript.Proposal, a *operator.Audience, progress func(string),
-) (*transcript.Proposal, *transcript.Fault, error) {
+) (*transcript.Proposal, *transcript.Defect, error) {
 	o := s.Session
 	o.Progress = progress
 	calibration, err := transcript.NewCalibration(s.Plan.File, o.TestSet, o.Topology, s.Plan.KeepState)
@@ -129,12 +129,12 @@ func (t *trials) run(ctx context.Context) error {
 	}
 
 	g.say(g.Out, "[paxbank] Now paxbank starts the program and operates it, to test what it has learned. Ctrl-D skips this.")
-	p, fault, err := g.confirm(ctx, []*transcript.Proposal{g.candidate()}, t.audience, t.tell)
+	p, defect, err := g.confirm(ctx, []*transcript.Proposal{g.candidate()}, t.audience, t.tell)
 	if err != nil {
 		return err
 	}
-	if fault != nil {
-		return errors.New(fault.String())
+	if defect != nil {
+		return errors.New(defect.String())
 	}
 	g.accept(p)
 	return nil
@@ -164,8 +164,8 @@ func (t *trials) tryKeys(ctx context.Context) (confirmed bool, err error) {
 		keys = append(keys, keyOf(p))
 	}
 	g.say(g.Out, "[paxbank] It is not clear which key runs a set, so paxbank tries %s.", escape.Text(strings.Join(keys, ", ")))
-	p, fault, err := g.confirm(ctx, candidates, nil, t.tell)
-	if err != nil || fault != nil {
+	p, defect, err := g.confirm(ctx, candidates, nil, t.tell)
+	if err != nil || defect != nil {
 		return false, err
 	}
 	g.say(g.Out, "[paxbank] %s runs a set.", escape.Text(keyOf(p)))

@@ -25,7 +25,7 @@ func CommitLimit(c *transcript.Console) time.Duration {
 	return min(CommitTimeout, c.Deadline)
 }
 
-// Calibrate runs the calibration in a copy of the project. The error says why it could not be tried. A fault names
+// Calibrate runs the calibration in a copy of the project. The error says why it could not be tried. A defect names
 // a field only on evidence.
 func Calibrate(ctx context.Context, o Options, c *transcript.Calibration) (*Trial, error) {
 	trial, err := replay(ctx, o, c, c.Needed(o.Console), true)
@@ -65,7 +65,7 @@ func Calibrate(ctx context.Context, o Options, c *transcript.Calibration) (*Tria
 // reread looks for a way to read the same output that passes. It adopts patterns for a description that has none,
 // and otherwise names the field.
 func (t *Trial) reread(d *transcript.Console, c *transcript.Calibration) {
-	if !t.misread || t.Fault.Field != "" {
+	if !t.misread || t.Defect.Field != "" {
 		return
 	}
 	derived := c.Derived(d, t.Seen.Parts)
@@ -74,7 +74,7 @@ func (t *Trial) reread(d *transcript.Console, c *transcript.Calibration) {
 		return
 	}
 
-	t.Derived, t.Fault, t.Read, t.Right = derived, nil, 0, 0
+	t.Derived, t.Defect, t.Read, t.Right = derived, nil, 0, 0
 	t.misread, t.unexplained = false, false
 	for i, parts := range t.Seen.Parts {
 		t.add(derived.Console, c, i, parts)
@@ -89,8 +89,8 @@ func (t *Trial) Try(ctx context.Context, o Options, c *transcript.Calibration, c
 	if err != nil || !changed.Flawless() {
 		return changed, err
 	}
-	if t.Fault == nil {
-		t.Fault, t.Mistake = &transcript.Fault{Reason: "the program " + t.Mistake}, ""
+	if t.Defect == nil {
+		t.Defect, t.Mistake = &transcript.Defect{Reason: "the program " + t.Mistake}, ""
 	}
 	t.blame(&change)
 	return changed, nil
@@ -109,14 +109,14 @@ func Calibrating(o Options, c *transcript.Calibration) Options {
 }
 
 // Uncalibrated says why a description cannot run the calibration, or returns nil.
-func Uncalibrated(c *transcript.Console) *transcript.Fault {
+func Uncalibrated(c *transcript.Console) *transcript.Defect {
 	switch {
 	case c.Start == "":
-		return &transcript.Fault{Field: "start", Reason: "there is no command that starts the program"}
+		return &transcript.Defect{Field: "start", Reason: "there is no command that starts the program"}
 	case c.Ask == nil:
-		return &transcript.Fault{Field: "ask", Reason: "there is no command that prints balances"}
+		return &transcript.Defect{Field: "ask", Reason: "there is no command that prints balances"}
 	case !c.TakesTestSet():
-		return &transcript.Fault{Field: "testset", Reason: "the program is not given a test set: name the file that it reads, or use {testset} in `start` or `load`"}
+		return &transcript.Defect{Field: "testset", Reason: "the program is not given a test set: name the file that it reads, or use {testset} in `start` or `load`"}
 	}
 	return nil
 }

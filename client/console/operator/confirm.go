@@ -16,13 +16,13 @@ import (
 const maxPaused = 3
 
 // Confirm gives learned descriptions trial runs on the calibration. It returns the first that works, with what a probe
-// adds to it, or else the first one with its fault.
+// adds to it, or else the first one with its defect.
 //
 // An audience watches the trial runs of the first proposal, helps where they are stuck, and chooses what comes next.
 // The error is then ErrSkipped or that of the audience. Without one, Confirm goes through the proposals by itself.
 func Confirm(
 	ctx context.Context, o Options, c *transcript.Calibration, proposals []*transcript.Proposal, a *Audience,
-) (*transcript.Proposal, *transcript.Fault, error) {
+) (*transcript.Proposal, *transcript.Defect, error) {
 	r := &confirmation{options: o, calibration: c, audience: a}
 	var confirmed *transcript.Proposal
 	if a == nil {
@@ -41,7 +41,7 @@ func Confirm(
 	case r.err != nil:
 		return proposals[0], nil, r.err
 	case confirmed == nil:
-		return proposals[0], r.fault, nil
+		return proposals[0], r.defect, nil
 	}
 	if stable := r.options.Ports.Stable(); stable != nil {
 		confirmed = cmp.Or(confirmed.WithListening(stable, "these listened in every start that worked"), confirmed)
@@ -56,8 +56,8 @@ type confirmation struct {
 	audience    *Audience // or nil
 	pauses      *int      // how many trial runs with a pause are left
 	runs        int
-	last        *Trial            // of the latest trial run, or nil
-	fault       *transcript.Fault // of the first trial run that failed
+	last        *Trial             // of the latest trial run, or nil
+	defect      *transcript.Defect // of the first trial run that failed
 	err         error
 }
 
@@ -66,8 +66,8 @@ type confirmation struct {
 // No person types as early after the start as paxbank does. So a run that looks too early is repeated with a pause
 // before the first set, which stays in the proposal only if it helps.
 func (r *confirmation) confirm(ctx context.Context, p *transcript.Proposal, what string) *transcript.Proposal {
-	if fault := r.obstacleTo(p.Console); fault != nil {
-		r.fault = cmp.Or(r.fault, fault)
+	if defect := r.obstacleTo(p.Console); defect != nil {
+		r.defect = cmp.Or(r.defect, defect)
 		return nil
 	}
 
@@ -83,7 +83,7 @@ func (r *confirmation) confirm(ctx context.Context, p *transcript.Proposal, what
 	confirmed := r.conclude(p)
 
 	paused := p.Paused(MaxWarmUp)
-	lackedOnlyPatterns := confirmed != nil && r.last.Fault != nil
+	lackedOnlyPatterns := confirmed != nil && r.last.Defect != nil
 	if !mayPause || paused == nil || lackedOnlyPatterns || !r.last.TooEarly() {
 		return confirmed
 	}
@@ -99,12 +99,12 @@ func (r *confirmation) confirm(ctx context.Context, p *transcript.Proposal, what
 }
 
 // obstacleTo says why a description needs no trial run to fail, or returns nil.
-func (r *confirmation) obstacleTo(d *transcript.Console) *transcript.Fault {
-	if fault := Uncalibrated(d); fault != nil {
-		return fault
+func (r *confirmation) obstacleTo(d *transcript.Console) *transcript.Defect {
+	if defect := Uncalibrated(d); defect != nil {
+		return defect
 	}
 	if limit := CannotKeep(d); limit != nil && r.calibration.Needed(d) > 1 {
-		return &transcript.Fault{Field: "ask", Reason: limit.Error()}
+		return &transcript.Defect{Field: "ask", Reason: limit.Error()}
 	}
 	return nil
 }
@@ -128,9 +128,9 @@ func (r *confirmation) conclude(p *transcript.Proposal) *transcript.Proposal {
 	if confirmed := p.Confirmed(r.calibration, r.last.Seen.Parts); confirmed != nil {
 		return confirmed
 	}
-	fault := cmp.Or(r.last.Fault, &transcript.Fault{Reason: "no pattern reads the balances"})
-	r.fault = cmp.Or(r.fault, fault)
-	reason, _, _ := strings.Cut(fault.Reason, "\n")
+	defect := cmp.Or(r.last.Defect, &transcript.Defect{Reason: "no pattern reads the balances"})
+	r.defect = cmp.Or(r.defect, defect)
+	reason, _, _ := strings.Cut(defect.Reason, "\n")
 	r.tell(fmt.Sprintf("trial run %d has failed: %s", r.runs, escape.Text(reason)))
 	return nil
 }

@@ -31,7 +31,7 @@ func (r *confirmation) search(ctx context.Context, proposals []*transcript.Propo
 		r.options.Ports = r.options.Ports.Worked(listened)
 	}
 	if best := proposals[0].Console; best.Start != "" && !best.TakesTestSet() {
-		r.fault, proposals = Uncalibrated(best), withTestSets(proposals, CopiesOfTestSet(r.options))
+		r.defect, proposals = Uncalibrated(best), withTestSets(proposals, CopiesOfTestSet(r.options))
 	}
 
 	began := time.Now()
@@ -39,7 +39,7 @@ func (r *confirmation) search(ctx context.Context, proposals []*transcript.Propo
 		if confirmed := r.shortest(ctx, p); confirmed != nil {
 			return confirmed
 		}
-		notStarted := r.last != nil && r.last.Fault != nil && r.last.Fault.Field != "" // all proposals start alike
+		notStarted := r.last != nil && r.last.Defect != nil && r.last.Defect.Field != "" // all proposals start alike
 		if notStarted || time.Since(began) > maxSearch {
 			break
 		}

@@ -61,8 +61,8 @@ func (t *Trial) blameUnknownCommand(ctx context.Context, s *Session, c *transcri
 	// A program that gives this answer to everything, such as "not connected", says nothing about one command.
 	toOtherCommand := replyTo(nonsense, t.Seen.Parts[0], !isAsk, greeting)
 	if reply != "" && reply != toOtherCommand && reply == replyTo(nonsense, toNonsense, isAsk, greeting) {
-		t.Fault.Field = suspect.field
-		t.Fault.Reason = fmt.Sprintf("the program answers %q as it answers the nonsense %q: %q", word, nonsense, reply)
+		t.Defect.Field = suspect.field
+		t.Defect.Reason = fmt.Sprintf("the program answers %q as it answers the nonsense %q: %q", word, nonsense, reply)
 	}
 }
 

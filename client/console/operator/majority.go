@@ -21,11 +21,11 @@ const minWatch = 3 * time.Second
 
 // CannotTryMajority says why a description does not allow TryMajority, or returns "".
 func CannotTryMajority(c *transcript.Console) string {
-	switch fault := Uncalibrated(c); {
+	switch defect := Uncalibrated(c); {
 	case c.Servers == nil:
 		return "the description has no `servers`, so one process may run all nodes"
-	case fault != nil:
-		return fault.Reason
+	case defect != nil:
+		return defect.Reason
 	case runsAtStart(c) && c.Servers.AfterClient:
 		return "the program runs its first set as soon as its servers are there"
 	}

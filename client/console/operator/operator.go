@@ -86,12 +86,12 @@ func New(o Options, s Setting) *Operator {
 // Known returns what is known of the description.
 func (op *Operator) Known() *trust.Machine { return new(op.known) }
 
-// Fault says why the calibration has failed, or is nil.
-func (op *Operator) Fault() *transcript.Fault {
+// Defect says why the calibration has failed, or is nil.
+func (op *Operator) Defect() *transcript.Defect {
 	if op.trial == nil {
 		return nil
 	}
-	return op.trial.Fault
+	return op.trial.Defect
 }
 
 // CopyForAnotherSet returns an operator for a set that runs beside others. It may only be used for StartOnce.

@@ -53,7 +53,7 @@ func (op *Operator) calibrate(ctx context.Context) (trust.Calibration, error) {
 	}
 
 	t := op.trial
-	if t.Fault != nil {
+	if t.Defect != nil {
 		return trust.Calibration{Result: trust.Fails, HeldUp: op.setting.HeldUp(began)}, nil
 	}
 	if t.Derived != nil {

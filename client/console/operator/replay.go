@@ -18,7 +18,7 @@ func Replay(ctx context.Context, o Options, c *transcript.Calibration, sets int)
 	return replay(ctx, o, c, sets, false)
 }
 
-// replay with examine also gathers evidence on a fault, while the program still runs.
+// replay with examine also gathers evidence on a defect, while the program still runs.
 func replay(ctx context.Context, o Options, c *transcript.Calibration, sets int, examine bool) (*Trial, error) {
 	if o.Console.RunsWholeFile() {
 		sets = c.Needed(o.Console)
@@ -30,7 +30,7 @@ func replay(ctx context.Context, o Options, c *transcript.Calibration, sets int,
 	}
 	greeting := s.processes.client.tail(recentText)
 
-	var misread *transcript.Fault
+	var misread *transcript.Defect
 	for i := 0; i < sets && err == nil; i++ {
 		var parts []transcript.Part
 		if parts, err = calibrateSet(ctx, s, c, i); err != nil {
@@ -38,15 +38,15 @@ func replay(ctx context.Context, o Options, c *transcript.Calibration, sets int,
 		}
 		trial.Seen.Parts = append(trial.Seen.Parts, parts)
 		result := trial.add(o.Console, c, i, parts)
-		misread = cmp.Or(misread, result.Fault)
-		if result.Fault != nil && !c.Shows(o.Console, i, parts) { // no other reading can repair it
+		misread = cmp.Or(misread, result.Defect)
+		if result.Defect != nil && !c.Shows(o.Console, i, parts) { // no other reading can repair it
 			break
 		}
 	}
 
 	trial.Listened = s.Listened()
 	if misread != nil || err != nil {
-		trial.noteFault(s, misread, err)
+		trial.noteDefect(s, misread, err)
 	}
 	if examine && (trial.Right < trial.Read || misread != nil) {
 		trial.opened = slices.Concat(s.workspace.openedFiles(s.processes.host))
@@ -57,44 +57,44 @@ func replay(ctx context.Context, o Options, c *transcript.Calibration, sets int,
 	return trial, errors.Join(s.Close(), ctx.Err())
 }
 
-// noteFault records what went wrong, and what the processes showed then. That is misread, a fault of the balances, or
+// noteDefect records what went wrong, and what the processes showed then. That is misread, a defect of the balances, or
 // else err. The field of the step that failed is only a suspect, unless its own command has failed.
-func (t *Trial) noteFault(s *Session, misread *transcript.Fault, err error) {
+func (t *Trial) noteDefect(s *Session, misread *transcript.Defect, err error) {
 	client := s.processes.client
 	t.Seen.Screen = client.tail(recentText)
 	if misread != nil {
-		t.Fault, t.Seen.Suspect = &transcript.Fault{Reason: misread.Reason}, misread.Field
+		t.Defect, t.Seen.Suspect = &transcript.Defect{Reason: misread.Reason}, misread.Field
 		t.misread = true
 	} else {
 		t.noteError(err, client.pid != 0)
 	}
 
 	if difference := OtherForm(s.Options); difference != "" {
-		t.Fault.Reason = difference + "; " + t.Fault.Reason
+		t.Defect.Reason = difference + "; " + t.Defect.Reason
 	}
 	if exception := s.Exception(); exception != "" {
-		t.Fault.Reason += "\nBefore that, " + exception + "."
+		t.Defect.Reason += "\nBefore that, " + exception + "."
 	}
 	for i, other := range unansweredProcesses(s.processes) {
 		t.Seen.Waiting = append(t.Seen.Waiting, other.tail(recentText))
 		if i == 0 {
-			t.Fault.Reason += fmt.Sprintf("\n%s has stood at %q since its start, and nothing was typed there.", other.name, unfinished(other.lastLines()))
+			t.Defect.Reason += fmt.Sprintf("\n%s has stood at %q since its start, and nothing was typed there.", other.name, unfinished(other.lastLines()))
 		}
 	}
 	if s.workspace.policy.Alone() && s.Console.HasProcesses() {
-		t.Fault.Reason += "\nThis sandbox has no network of its own: `open_ports` must list every port that the processes connect to."
+		t.Defect.Reason += "\nThis sandbox has no network of its own: `open_ports` must list every port that the processes connect to."
 	}
 }
 
 func (t *Trial) noteError(err error, clientStarted bool) {
-	t.Fault, t.Seen.Suspect = &transcript.Fault{Reason: err.Error(), Exit: exit.Of(err)}, "start"
+	t.Defect, t.Seen.Suspect = &transcript.Defect{Reason: err.Error(), Exit: exit.Of(err)}, "start"
 	if blamed, has := errors.AsType[*fieldError](err); has {
 		t.Seen.Suspect = blamed.field
 	}
 
 	t.crashed = clientStarted && Exited(err)
 	if _, late := errors.AsType[*TimeoutError](err); !clientStarted && !late {
-		t.Fault.Field = t.Seen.Suspect
+		t.Defect.Field = t.Seen.Suspect
 	}
 }
 
@@ -136,8 +136,8 @@ func calibrateSet(ctx context.Context, s *Session, c *transcript.Calibration, i 
 		}
 
 		parts := run.AskedOnce()
-		fault := c.Compare(d, i, parts).Fault
-		moved := fault == nil || c.Shows(d, i, parts)
+		defect := c.Compare(d, i, parts).Defect
+		moved := defect == nil || c.Shows(d, i, parts)
 		switch {
 		case moved && helped:
 			return parts, s.watcher.mended(typed, time.Since(began))
@@ -145,7 +145,7 @@ func calibrateSet(ctx context.Context, s *Session, c *transcript.Calibration, i 
 			return parts, nil
 		}
 
-		more, again := s.watcher.mend(ctx, fault)
+		more, again := s.watcher.mend(ctx, defect)
 		if !again {
 			return parts, nil
 		}
@@ -167,11 +167,11 @@ func askUntilRight(ctx context.Context, run *Run, c *transcript.Calibration, i i
 		err := run.Ask(ctx, items)
 		parts := run.AskedOnce()
 		result := c.Compare(d, i, parts)
-		right := result.Fault == nil && result.Right == result.Read
+		right := result.Defect == nil && result.Right == result.Read
 
 		outlook := func() settle.Outlook {
 			allLive := c.Sets[i].Live == nil // with a node down, one cluster may have to elect a leader first
-			ran := result.Fault == nil && allLive || result.Fault != nil && c.Shows(d, i, parts)
+			ran := result.Defect == nil && allLive || result.Defect != nil && c.Shows(d, i, parts)
 			gone := run.Ended() && !d.HasProcesses() || run.BeganNextSet()
 			if right || gone || ran && readings > 2 { // the third reading is for a replica that lags
 				return settle.Final

@@ -21,9 +21,9 @@ import (
 const maxRemovals = 3
 
 // blameSavedState looks for the reason of a trial's balances that are neither the initial nor the right ones. If the bank
-// has a wrong balance even before its first set, that becomes the trial's Fault, with the files whose removal cures it.
+// has a wrong balance even before its first set, that becomes the trial's Defect, with the files whose removal cures it.
 func (t *Trial) blameSavedState(ctx context.Context, o Options, c *transcript.Calibration) error {
-	causeIsKnown := t.Mistake != "" || t.Fault != nil && t.Fault.Field != ""
+	causeIsKnown := t.Mistake != "" || t.Defect != nil && t.Defect.Field != ""
 	if !t.unexplained || causeIsKnown {
 		return nil
 	}
@@ -38,12 +38,12 @@ func (t *Trial) blameSavedState(ctx context.Context, o Options, c *transcript.Ca
 	bank := c.Topology
 	before := fmt.Sprintf("before any set, item %s is %d and not %d: %q",
 		bank.ItemName(wrong.Item), wrong.Balance, bank.Balance(wrong.Item), wrong.Text)
-	t.Fault = &transcript.Fault{Reason: before}
+	t.Defect = &transcript.Defect{Reason: before}
 	t.Seen.Suspect = "balance" // the field `balance` may also have read a number that is no balance
 
 	if files := removalThatHelps(ctx, o, c, items, groupsToTry(t.opened)); files != nil {
 		reason := fmt.Sprintf("the bank starts from saved state that was handed in (%s); %s", Listed(files), before)
-		t.Fault = &transcript.Fault{Field: "setup", Works: "setup: " + removeCommand(files), Reason: reason}
+		t.Defect = &transcript.Defect{Field: "setup", Works: "setup: " + removeCommand(files), Reason: reason}
 	}
 	return ctx.Err()
 }

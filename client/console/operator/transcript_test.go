@@ -211,7 +211,7 @@ func calibrate(w *transcriber, ctx context.Context, o Options) error {
 	}
 	trial, err := Calibrate(ctx, o, c)
 	if err == nil {
-		w.note("%d of %d right, fault %+v", trial.Right, trial.Read, trial.Fault)
+		w.note("%d of %d right, fault %+v", trial.Right, trial.Read, trial.Defect)
 	}
 	return err
 }

@@ -14,8 +14,8 @@ type Trial struct {
 	// Read and Right count the balances.
 	Read  int `json:"read"`
 	Right int `json:"right"`
-	// Fault is nil if the description works.
-	Fault *transcript.Fault `json:"fault,omitzero"`
+	// Defect is nil if the description works.
+	Defect *transcript.Defect `json:"fault,omitzero"`
 	// Mistake is what the bank does wrong with every transfer, if one known mistake explains its balances.
 	Mistake string `json:"mistake,omitzero"`
 	// WarmUp is the pause after the start without which the calibration failed, or 0.
@@ -31,7 +31,7 @@ type Trial struct {
 	Seen         transcript.Observed     `json:"-"`
 
 	crashed     bool     // a process has ended after all were started
-	misread     bool     // Fault is about balances, and not about a step that has failed
+	misread     bool     // Defect is about balances, and not about a step that has failed
 	unexplained bool     // as in transcript.Comparison
 	opened      []string // files of the project
 }
@@ -57,14 +57,14 @@ func (t *Trial) Notes() (notes []string) {
 
 // TooEarly reports whether the servers may not have been ready for the client or the first set.
 func (t *Trial) TooEarly() bool {
-	if t.Fault == nil {
+	if t.Defect == nil {
 		return t.Right < t.Read && t.Mistake == ""
 	}
-	return t.Fault.Field == "" && (t.crashed || slices.Contains([]string{"servers", "type", "next", "ask"}, t.Seen.Suspect))
+	return t.Defect.Field == "" && (t.crashed || slices.Contains([]string{"servers", "type", "next", "ask"}, t.Seen.Suspect))
 }
 
 // Flawless reports whether every balance was read, and is right.
-func (t *Trial) Flawless() bool { return t.Fault == nil && t.Right == t.Read }
+func (t *Trial) Flawless() bool { return t.Defect == nil && t.Right == t.Read }
 
 // add counts the balances of a set.
 func (t *Trial) add(d *transcript.Console, c *transcript.Calibration, i int, parts []transcript.Part) transcript.Comparison {
@@ -80,6 +80,6 @@ func (t *Trial) add(d *transcript.Console, c *transcript.Calibration, i int, par
 // blame names the field of a change with which the description works. change may be nil.
 func (t *Trial) blame(change *transcript.Change) {
 	if change != nil {
-		t.Fault.Field, t.Fault.Works = change.Field, change.Text
+		t.Defect.Field, t.Defect.Works = change.Field, change.Text
 	}
 }

@@ -175,14 +175,14 @@ func (w *watcher) shortened(limit time.Duration) time.Duration {
 
 // mend hands over the keyboard after a set that has not moved its balances, and reports whether they are to be read
 // again. typed are the person's lines to the program, without those that only showed balances.
-func (w *watcher) mend(ctx context.Context, fault *transcript.Fault) (typed []string, again bool) {
+func (w *watcher) mend(ctx context.Context, defect *transcript.Defect) (typed []string, again bool) {
 	if w == nil || w.help != helpIfWrong {
 		return nil, false
 	}
 	w.show(nil)
 	w.say("%s. The keyboard is yours: type what else a set needs, or wait, and then `%s`. "+
 		"`@ ready: 30s` pauses after the start, `@ other` tries another description, and `@ back` lets you operate the program again. "+
-		"Ctrl-D skips the trial run.", fault.Reason, goOn)
+		"Ctrl-D skips the trial run.", defect.Reason, goOn)
 	w.screen.repeatPrompt(w.processes.client)
 
 	for at := w.processes.client; w.ended == nil && w.processes.crashed() == nil && clock.Sleep(ctx, tick) == nil; {

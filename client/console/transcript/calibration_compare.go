@@ -12,8 +12,8 @@ import (
 	"paxbank/internal/topology"
 )
 
-// Fault says why a description does not work, and which of its fields is wrong.
-type Fault struct {
+// Defect says why a description does not work, and which of its fields is wrong.
+type Defect struct {
 	// Field is "" if that is not known. From Compare it is only a suspicion.
 	Field  string `json:"field"`
 	Reason string `json:"reason"`
@@ -23,7 +23,7 @@ type Fault struct {
 	Exit string `json:"exit,omitzero"`
 }
 
-func (f *Fault) String() string {
+func (f *Defect) String() string {
 	switch {
 	case f.Field == "":
 		return f.Reason
@@ -35,8 +35,8 @@ func (f *Fault) String() string {
 
 // Comparison is what was read of a set of the calibration.
 type Comparison struct {
-	Read, Right int    // balances on live nodes
-	Fault       *Fault // nil if the description works, even if the bank has some balances wrong
+	Read, Right int     // balances on live nodes
+	Defect      *Defect // nil if the description works, even if the bank has some balances wrong
 	// Mistake is what the bank does with each transfer, if that explains all its wrong balances.
 	Mistake string
 	// Unexplained: a balance is neither the initial nor the right one.
@@ -49,7 +49,7 @@ func (c *Calibration) Compare(d *Console, i int, parts []Part) Comparison {
 	result := Comparison{Read: r.read, Right: r.right, Unexplained: r.wrong != nil || r.stray != nil}
 
 	// Misnamed nodes come first, since they make all other evidence unreliable.
-	if result.Fault = c.misnamed(d, r.set, parts, &r.shown); result.Fault != nil {
+	if result.Defect = c.misnamed(d, r.set, parts, &r.shown); result.Defect != nil {
 		return result
 	}
 
@@ -58,7 +58,7 @@ func (c *Calibration) Compare(d *Console, i int, parts []Part) Comparison {
 		result.Mistake = mistakeOf(r.set, c.Topology, r.shown.Balances)
 	}
 	if result.Mistake == "" {
-		result.Fault = r.fault()
+		result.Defect = r.defect()
 	}
 	return result
 }
@@ -113,51 +113,51 @@ func namesItem(sets []testset.Set, t *topology.Topology, item int64) bool {
 	return slices.ContainsFunc(sets, func(s testset.Set) bool { return slices.Contains(Items(&s, t), item) })
 }
 
-// fault returns the likeliest fault of the description, or nil. The cases go from having read nothing to having read
+// defect returns the likeliest defect of the description, or nil. The cases go from having read nothing to having read
 // nearly all, and each assumes that those above it do not hold.
-func (r *calibrationReading) fault() *Fault {
+func (r *calibrationReading) defect() *Defect {
 	bank := r.calibration.Topology
 	// A faulty bank may get some items wrong. If most are, other numbers have more likely been taken for balances.
 	mostlyWrong := 2*len(r.rightItems) < len(r.want) && r.wrong != nil
 
 	switch {
 	case r.shown.mixing.ownerless != nil && r.incomplete() != nil:
-		return faultIn("ask", "%s, but %s; print one table at a time", r.console.howItAsks(), MixedTables)
+		return defectIn("ask", "%s, but %s; print one table at a time", r.console.howItAsks(), MixedTables)
 	case r.read == 0:
-		return faultIn("ask", "%s, but found none in %q", r.console.howItAsks(), r.shown.End)
+		return defectIn("ask", "%s, but found none in %q", r.console.howItAsks(), r.shown.End)
 	case mostlyWrong:
 		b := r.wrong
-		return faultIn("balance", "item %s must be %d, but paxbank read %d from %q", bank.ItemName(b.Item), r.want[b.Item], b.Balance, b.Text)
+		return defectIn("balance", "item %s must be %d, but paxbank read %d from %q", bank.ItemName(b.Item), r.want[b.Item], b.Balance, b.Text)
 	case len(r.rightItems) == 0: // so all balances are the initial ones
 		return r.nothingChanged()
 	case r.stray != nil && namesItem(r.calibration.Sets, bank, r.stray.Item): // the program is one set ahead
-		return faultIn("first_set", "item %s has changed, so the program has already run the following set", bank.ItemName(r.stray.Item))
+		return defectIn("first_set", "item %s has changed, so the program has already run the following set", bank.ItemName(r.stray.Item))
 	case r.stray != nil:
 		b := r.stray
-		return faultIn("balance", "no transfer has changed item %s, but paxbank read %d for it from %q", bank.ItemName(b.Item), b.Balance, b.Text)
+		return defectIn("balance", "no transfer has changed item %s, but paxbank read %d for it from %q", bank.ItemName(b.Item), b.Balance, b.Text)
 	}
 	return r.incomplete()
 }
 
-func faultIn(field, format string, args ...any) *Fault {
-	return &Fault{Field: field, Reason: fmt.Sprintf(format, args...)}
+func defectIn(field, format string, args ...any) *Defect {
+	return &Defect{Field: field, Reason: fmt.Sprintf(format, args...)}
 }
 
 // nothingChanged blames the servers if the client has mentioned a transfer, since the set has begun then. Otherwise it
 // blames the command that should have run the set.
-func (r *calibrationReading) nothingChanged() *Fault {
+func (r *calibrationReading) nothingChanged() *Defect {
 	unchanged := r.console.howItRuns(r.set.Number) + ", but " + r.set.Commands[0].Text + " changed no balance"
 	if lines := said(r.parts, r.set, r.console.names(r.calibration.Topology)); lines != nil {
-		return faultIn("servers", "%s; the program printed %q", unchanged, lines[0].Text)
+		return defectIn("servers", "%s; the program printed %q", unchanged, lines[0].Text)
 	}
 	if answer := r.console.Answer(r.parts); answer != "" {
-		return faultIn("next", "%s; the program answered %q", unchanged, answer)
+		return defectIn("next", "%s; the program answered %q", unchanged, answer)
 	}
-	return faultIn("next", "%s", unchanged)
+	return defectIn("next", "%s", unchanged)
 }
 
 // incomplete reports an item that was read on no majority of its nodes. One silent node may be the bank's fault.
-func (r *calibrationReading) incomplete() *Fault {
+func (r *calibrationReading) incomplete() *Defect {
 	bank := r.calibration.Topology
 	for _, item := range slices.Sorted(maps.Keys(r.want)) {
 		owner, _ := bank.Items.Cluster(item)
@@ -165,9 +165,9 @@ func (r *calibrationReading) incomplete() *Fault {
 		onMajority := 2*len(nodes) > len(bank.Clusters[owner].Nodes)
 		switch {
 		case nodes == nil:
-			return faultIn("ask", "%s, but found none of item %s", r.console.howItAsks(), bank.ItemName(item))
+			return defectIn("ask", "%s, but found none of item %s", r.console.howItAsks(), bank.ItemName(item))
 		case !onMajority && !r.console.OneReplica:
-			return faultIn("replicas", "the program shows item %s only on %s; `replicas: one` accepts that", bank.ItemName(item), strings.Join(nodes, " "))
+			return defectIn("replicas", "the program shows item %s only on %s; `replicas: one` accepts that", bank.ItemName(item), strings.Join(nodes, " "))
 		}
 	}
 	return nil

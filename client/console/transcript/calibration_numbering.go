@@ -10,10 +10,10 @@ import (
 	"paxbank/internal/topology"
 )
 
-// misnamed returns a fault if the names of the nodes, as they are read, contradict the clusters. That is so if an item
+// misnamed returns a defect if the names of the nodes, as they are read, contradict the clusters. That is so if an item
 // is missing on a node of its own cluster, and either another numbering finds it there, or a node of another cluster
 // shows the item in that node's place.
-func (c *Calibration) misnamed(d *Console, set *testset.Set, parts []Part, shown *Shown) *Fault {
+func (c *Calibration) misnamed(d *Console, set *testset.Set, parts []Part, shown *Shown) *Defect {
 	t := c.Topology
 	want := serialBalances(set, t)
 
@@ -36,7 +36,7 @@ func (c *Calibration) misnamed(d *Console, set *testset.Set, parts []Part, shown
 		if len(foreign) > 0 && all > 1 && all <= len(members) {
 			const format = "item %s was read on %s, outside of its cluster %s"
 			reason := fmt.Sprintf(format, t.ItemName(item), strings.Join(foreign, ", "), t.Clusters[owner].ID)
-			return &Fault{Field: "numbering", Reason: reason}
+			return &Defect{Field: "numbering", Reason: reason}
 		}
 	}
 	if complete {
@@ -44,7 +44,7 @@ func (c *Calibration) misnamed(d *Console, set *testset.Set, parts []Part, shown
 	}
 
 	if better := d.betterNumbering(parts, t); better != "" {
-		return &Fault{Field: "numbering", Reason: fmt.Sprintf("the program seems to number its servers differently: more balances are read with `numbering: %s`", better)}
+		return &Defect{Field: "numbering", Reason: fmt.Sprintf("the program seems to number its servers differently: more balances are read with `numbering: %s`", better)}
 	}
 	return nil
 }

@@ -104,7 +104,7 @@ func (c *Calibration) bestThatPasses(changes []Change, parts [][]Part) (best *Ch
 		for i := range parts {
 			result := c.Compare(change.Console, i, parts[i])
 			right += result.Right
-			passes = passes && result.Fault == nil && result.Mistake == ""
+			passes = passes && result.Defect == nil && result.Mistake == ""
 		}
 		if passes && right > most {
 			best, most = &change, right

@@ -261,9 +261,9 @@ func (s *sample) calibrate() {
 	for i, parts := range sets {
 		result := c.Compare(s.console, i, parts)
 		s.printf("set %d: %d of %d right, proves %v. %s", i+1, result.Right, result.Read, c.Proves(s.console, i, parts), result.Mistake)
-		if result.Fault != nil {
-			s.printf("%s", result.Fault)
-			seen.Suspect = result.Fault.Field
+		if result.Defect != nil {
+			s.printf("%s", result.Defect)
+			seen.Suspect = result.Defect.Field
 		}
 	}
 	if seen.Suspect == "" {

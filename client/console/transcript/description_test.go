@@ -128,8 +128,8 @@ func TestCalibrationFindsStrayBalances(t *testing.T) {
 			}
 		}
 		parts := []Part{{Text: text, Asked: true}}
-		if fault := cmp.Or(c.Compare(&Console{}, 1, parts).Fault, &Fault{}); fault.Field != field {
-			t.Errorf("%s: %v", stray, fault)
+		if defect := cmp.Or(c.Compare(&Console{}, 1, parts).Defect, &Defect{}); defect.Field != field {
+			t.Errorf("%s: %v", stray, defect)
 		}
 		if r := (&Bank{}).Record(&Console{}, &c.Sets[1], top, parts); ShowsItRan(&r) != (stray == "5: 10") {
 			t.Errorf("%s: a fresh set shows that it ran: %t", stray, ShowsItRan(&r))

@@ -40,6 +40,6 @@
 // well it explains the recording. The base of a proposal is the fields that the person gave, which are never replaced.
 //
 // A calibration (Calibration) is a small test set that every working bank gets right. A trial run, or replay, operates
-// the program on it, and so confirms a proposal or finds its fault. The probe is a second trial run, with reads, refused
+// the program on it, and so confirms a proposal or finds its defect. The probe is a second trial run, with reads, refused
 // transfers and a node that is down.
 package transcript

@@ -85,11 +85,11 @@ func TestATrialRunLearnsTheNumbering(t *testing.T) {
 	}
 }
 
-func TestNamesThatContradictTheClustersAreAFault(t *testing.T) {
+func TestNamesThatContradictTheClustersAreADefect(t *testing.T) {
 	c, _ := calibrationOfDefaultBank(t)
 	parts := answersOf(c, "124356789")
-	if fault := c.Compare(&Console{}, 0, parts[0]).Fault; fault == nil || fault.Field != "numbering" {
-		t.Errorf("got the fault %v, want one in numbering", fault)
+	if defect := c.Compare(&Console{}, 0, parts[0]).Defect; defect == nil || defect.Field != "numbering" {
+		t.Errorf("got the fault %v, want one in numbering", defect)
 	}
 }
 

@@ -192,7 +192,7 @@ func (r *Reading) Doubted(suspects []record.Printed) record.Set {
 func (c *Calibration) Proves(d *Console, i int, parts []Part) LinePatterns {
 	set, t := &c.Sets[i], c.Topology
 	compared := c.Compare(d, i, parts)
-	if compared.Fault != nil {
+	if compared.Defect != nil {
 		return nil
 	}
 	want, shown := serialBalances(set, t), d.ReadSet(parts, set, t)

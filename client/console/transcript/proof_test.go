@@ -114,7 +114,7 @@ func calibrated(t *testing.T, s style, bank *topology.Topology) *Console {
 	}
 	d := &Console{ChangedOnly: s.changedOnly}
 	parts := s.print(&c.Sets[0], bank, c.Asked(0), nil)
-	if c.Compare(d, 0, parts).Fault != nil {
+	if c.Compare(d, 0, parts).Defect != nil {
 		derived := c.Derived(d, [][]Part{parts})
 		if derived == nil {
 			t.Fatalf("%+v: the calibration is not understood:\n%s", s, parts[0].Text)

@@ -171,7 +171,7 @@ func (r *replay) answers(parts []Part, commands ...int) []Part {
 func (r *replay) rightBalances(d *Console, commands []int) (right, sets int) {
 	for ; sets < len(r.parts); sets++ {
 		result := r.calibration.Compare(d, sets, r.answers(r.parts[sets], commands...))
-		if result.Fault != nil {
+		if result.Defect != nil {
 			break
 		}
 		right += result.Right + points(result.Mistake != "" && d.balance == nil, 1) // a faulty bank may have none right

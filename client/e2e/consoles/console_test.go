@@ -453,7 +453,7 @@ func TestCalibrationNamesTheField(t *testing.T) {
 				p.virtual = nil
 			}
 			trial, err := p.diagnose(description)
-			if err != nil || trial.Fault == nil || trial.Fault.Field != field {
+			if err != nil || trial.Defect == nil || trial.Defect.Field != field {
 				t.Fatalf("%+v, %v", trial, err)
 			}
 			if field == "next" || field == "balance" { // these read wrong balances from a correct bank

@@ -232,7 +232,7 @@ func TestSavedStateIsNamed(t *testing.T) {
 	p, description := newFileBank(t, allLive, "")
 	p.write("item1", "4")
 	trial, err := operator.Calibrate(t.Context(), p.options(description+prompted), p.calibration())
-	if err != nil || trial.Fault == nil || trial.Fault.Works != "setup: rm -f -- item1" || !strings.Contains(trial.Fault.Reason, "saved state") {
+	if err != nil || trial.Defect == nil || trial.Defect.Works != "setup: rm -f -- item1" || !strings.Contains(trial.Defect.Reason, "saved state") {
 		t.Fatalf("%+v, %v", trial, err)
 	}
 	if _, err := os.Stat(filepath.Join(p.policy.Work, "item1")); err != nil {
@@ -251,7 +251,7 @@ func TestCrashInTheCalibrationBlamesNoPattern(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if f := trial.Fault; trial.Right == 0 || f == nil || f.Field != "" || !strings.Contains(f.Reason, "ended") {
+	if f := trial.Defect; trial.Right == 0 || f == nil || f.Field != "" || !strings.Contains(f.Reason, "ended") {
 		t.Errorf("%d balances are right; fault: %v", trial.Right, f)
 	}
 }

@@ -144,10 +144,10 @@ func TestDiagnosisBlamesOnlyWhatItHasShown(t *testing.T) {
 			t.Parallel()
 			p := newVirtualProject(t, oneSet, nil)
 			trial, err := p.diagnose(startChatty(c.habits) + right + c.more)
-			if err != nil || trial.Mistake != c.mistake || (trial.Fault == nil) != (c.mistake != "") {
+			if err != nil || trial.Mistake != c.mistake || (trial.Defect == nil) != (c.mistake != "") {
 				t.Fatalf("%+v, %v", trial, err)
 			}
-			if f := trial.Fault; f != nil && (f.Field != c.field || f.Works != c.works) {
+			if f := trial.Defect; f != nil && (f.Field != c.field || f.Works != c.works) {
 				t.Errorf("%+v", f)
 			}
 			if c.mistake != "" {

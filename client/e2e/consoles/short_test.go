@@ -10,7 +10,7 @@ import (
 
 // Confirm gives proposals trial runs on the calibration and returns the first that works, without the commands that it
 // does not need, and with what a probe adds. If none works, it returns the first one with its fault.
-func confirmAlone(ctx context.Context, o operator.Options, c *transcript.Calibration, proposals []*transcript.Proposal) (*transcript.Proposal, *transcript.Fault, error) {
+func confirmAlone(ctx context.Context, o operator.Options, c *transcript.Calibration, proposals []*transcript.Proposal) (*transcript.Proposal, *transcript.Defect, error) {
 	return operator.Confirm(ctx, o, c, proposals, nil)
 }
 

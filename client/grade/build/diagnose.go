@@ -153,7 +153,7 @@ const startOfLog = 16 << 10
 
 // DiagnoseRun returns what programs that have never worked in a run have lacked, by their output. dir is its run
 // directory. If they have lacked nothing, syntaxError may be one that the submission alone is to blame for.
-func (c *Copy) DiagnoseRun(run *score.SectionRun, console bool, dir string) (faults []score.Fault, syntaxError string) {
+func (c *Copy) DiagnoseRun(run *score.SectionRun, console bool, dir string) (disruptions []score.Disruption, syntaxError string) {
 	has := func(v result.Verdict) bool {
 		return slices.ContainsFunc(run.Sets, func(set score.SetRun) bool { return set.Verdict == v })
 	}
@@ -173,7 +173,7 @@ func (c *Copy) DiagnoseRun(run *score.SectionRun, console bool, dir string) (fau
 	if held == nil {
 		return nil, syntaxError
 	}
-	return []score.Fault{score.NewFault(score.Obstacle, held.Reason, held.Detail)}, ""
+	return []score.Disruption{score.NewDisruption(score.Obstacle, held.Reason, held.Detail)}, ""
 }
 
 // logsOf returns the beginning and the end of what each program of a run has printed.

@@ -51,7 +51,7 @@ func (c *Copy) buildOrRestore(ctx context.Context, args []string) (buildRun, err
 	start := time.Now()
 	stopWatching := machine.WatchDisk(machine.ReadSpace, c.Scratch, c.Policy().Limits.OrDefaults().Disk)
 	run, err := c.buildWithGate(ctx, args)
-	lackedNothing := stopWatching() == nil && c.Faults() == nil
+	lackedNothing := stopWatching() == nil && c.Disruptions() == nil
 	savesTime := args != nil || time.Since(start) >= worthKeeping
 	if err == nil && run.Cause == sandbox.Succeeded && lackedNothing && savesTime {
 		c.keep(ctx, key, run.Took)

@@ -217,19 +217,19 @@ func failedTwice(g *score.Grade) []overview.Doubt {
 	}}
 }
 
-// doubtfulLosses lists the faults of others beside which a grade has lost points for good.
+// doubtfulLosses lists the disruptions beside which a grade has lost points for good.
 func doubtfulLosses(g *score.Grade) (list []overview.Doubt) {
 	for i := range g.Sections {
 		r := &g.Sections[i]
-		ruling, fault := score.RulingOn(r)
-		title := "lost points, and " + fault.Cause
+		ruling, disruption := score.RulingOn(r)
+		title := "lost points, and " + disruption.Cause
 		listed := slices.ContainsFunc(list, func(d overview.Doubt) bool { return d.Title == title })
 		if ruling == score.StandsWithNote && !listed && (r.Score != nil || r.EndedWith() != "") {
 			next := "The score stands. If this is why it lost them, mend it and grade the submission with --again."
-			if fault.Kind == score.Remark && r.EndedWith() != "" {
-				next = fault.Next
+			if disruption.Kind == score.Remark && r.EndedWith() != "" {
+				next = disruption.Next
 			}
-			list = append(list, overview.Doubt{Title: title, Next: next, Where: r.Name + ": " + fault.Detail})
+			list = append(list, overview.Doubt{Title: title, Next: next, Where: r.Name + ": " + disruption.Detail})
 		}
 	}
 	return list
@@ -336,8 +336,8 @@ var noPoints = score.Review{Cause: "no points", Next: "Check that the cause is t
 func breakdownOf(g *score.Grade) score.Reason {
 	for i := range g.Sections {
 		if r := &g.Sections[i]; r.Status == score.Broken {
-			_, fault := score.RulingOn(r)
-			return cmp.Or(fault.Reason, score.GraderFailed)
+			_, disruption := score.RulingOn(r)
+			return cmp.Or(disruption.Reason, score.GraderFailed)
 		}
 	}
 	return score.GraderFailed

@@ -30,11 +30,11 @@ func (s Space) filledBy(written, limit int64) bool {
 	return written >= min(max(s.Size/2, modestUse), limit)
 }
 
-// WatchDisk looks at the disk while a submission works in a directory of its own. stop returns a fault if the disk
+// WatchDisk looks at the disk while a submission works in a directory of its own. stop returns a disruption if the disk
 // was full meanwhile. read is ReadSpace, or stands in for it.
-func WatchDisk(read func(dir string) Space, dir string, limit int64) (stop func() []score.Fault) {
+func WatchDisk(read func(dir string) Space, dir string, limit int64) (stop func() []score.Disruption) {
 	before := read(dir)
-	stopped, result := make(chan struct{}), make(chan []score.Fault, 1)
+	stopped, result := make(chan struct{}), make(chan []score.Disruption, 1)
 	go func() {
 		now := before
 		for last := false; !last && !now.full(); now = read(dir) {
@@ -44,24 +44,24 @@ func WatchDisk(read func(dir string) Space, dir string, limit int64) (stop func(
 			case <-time.After(spaceInterval):
 			}
 		}
-		result <- diskFaults(before, now, dir, limit)
+		result <- diskDisruptions(before, now, dir, limit)
 	}()
-	return func() []score.Fault {
+	return func() []score.Disruption {
 		close(stopped)
 		return <-result
 	}
 }
 
-func diskFaults(before, now Space, dir string, limit int64) []score.Fault {
+func diskDisruptions(before, now Space, dir string, limit int64) []score.Disruption {
 	if !now.full() {
 		return nil
 	}
 	written := min(sizeOf(dir), before.Free-now.Free)
 	if now.filledBy(written, limit) {
 		detail := fmt.Sprintf("it wrote %d MiB to a disk of %d MiB", written>>20, now.Size>>20)
-		return []score.Fault{score.NewFault(score.Mismatch, score.FilledDisk, detail)}
+		return []score.Disruption{score.NewDisruption(score.Mismatch, score.FilledDisk, detail)}
 	}
-	return []score.Fault{score.NewFault(score.Shortage, score.FullDisk, "no space was left for temporary files")}
+	return []score.Disruption{score.NewDisruption(score.Shortage, score.FullDisk, "no space was left for temporary files")}
 }
 
 func sizeOf(dir string) (bytes int64) {

@@ -33,8 +33,8 @@ func TestWhoHasFilledTheDisk(t *testing.T) {
 		}
 		var got score.Reason
 		before, now := Space{c.size * mib, c.before * mib}, Space{c.size * mib, c.now * mib}
-		for _, fault := range diskFaults(before, now, filepath.Dir(file), limit*mib) {
-			got = fault.Reason
+		for _, disruption := range diskDisruptions(before, now, filepath.Dir(file), limit*mib) {
+			got = disruption.Reason
 		}
 		if got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)

@@ -11,7 +11,7 @@
 //	unknown.go             why a set has no verdict
 //	unjudged.go            the points that a console's pass does not cover
 //	hold.go                what holds the score of a section
-//	fault.go               when a fault of staff, the machine or paxbank excuses lost points
+//	disruption.go          when a mistake of staff, the machine or paxbank excuses lost points
 //	total.go               what holds a whole submission, and its total
 //	override.go            the scores that staff have set; suite.OverrideOf says which line counts
 //	retain.go              which results stay when a section runs again

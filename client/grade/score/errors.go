@@ -18,10 +18,10 @@ func (r *SectionResult) Hold(e *HeldError) {
 }
 
 // RejectedError reports that a submission cannot run, for a reason of its own. It gets 0, unless Decide finds that a
-// fault of others may explain it.
+// disruption may explain it.
 type RejectedError struct {
 	Why string
-	// Certain: no fault of others could explain it.
+	// Certain: no disruption could explain it.
 	Certain bool
 	// Ended: its build has failed by itself, and not at a limit.
 	Ended bool

@@ -152,8 +152,8 @@ type SectionResult struct {
 	Review *Review `json:"review,omitempty"`
 	// Failure is set if the Review is about a failed build.
 	Failure *Failure `json:"build_failure,omitempty"`
-	// Faults are what went wrong on the side of others, in the build and in the runs.
-	Faults []Fault `json:"faults,omitempty"`
+	// Disruptions are what went wrong on the side of others, in the build and in the runs.
+	Disruptions []Disruption `json:"faults,omitempty"`
 	// Conditions are those of the grading that made this result. Releases up to 0.5.0 stored them only for the grade.
 	Conditions *Conditions `json:"conditions,omitempty"`
 	// Tools is a hash of the machine's tools, if the build has failed by itself.

@@ -143,25 +143,25 @@ func (r *SectionResult) holdForGeneratedTests(earned float64) {
 	}
 }
 
-// holdForFaults holds a section whose lost points a fault of others may explain.
-func (r *SectionResult) holdForFaults(earned float64) {
-	ruling, fault := RulingOn(r)
+// holdForDisruptions holds a section whose lost points a disruption may explain.
+func (r *SectionResult) holdForDisruptions(earned float64) {
+	ruling, disruption := RulingOn(r)
 	if ruling.IsFinal() {
 		return
 	}
 
-	why := fault.String()
-	if fault.Kind == Breakdown { // students see the note, and this detail may name the files of the suite
-		why = fault.Cause
+	why := disruption.String()
+	if disruption.Kind == Breakdown { // students see the note, and this detail may name the files of the suite
+		why = disruption.Cause
 	}
-	r.hold(fault.Review, earned, fmt.Sprintf("%s of %s points so far; %s", Format(earned), Format(r.Max), why))
+	r.hold(disruption.Review, earned, fmt.Sprintf("%s of %s points so far; %s", Format(earned), Format(r.Max), why))
 }
 
-// holdOneTestForFaults is holdForFaults for a failed section that is one test, which releases up to 0.13.0 never held.
-func (r *SectionResult) holdOneTestForFaults() {
+// holdOneTestForDisruptions is holdForFaults for a failed section that is one test, which releases up to 0.13.0 never held.
+func (r *SectionResult) holdOneTestForDisruptions() {
 	if !r.Exempt {
-		r.holdForFaults(0)
-	} else if ruling, fault := RulingOn(r); !ruling.IsFinal() {
-		r.WouldWait = fault.Reason
+		r.holdForDisruptions(0)
+	} else if ruling, disruption := RulingOn(r); !ruling.IsFinal() {
+		r.WouldWait = disruption.Reason
 	}
 }

@@ -79,10 +79,10 @@ func TestWhatALimitCosts(t *testing.T) {
 	}
 }
 
-func TestAFaultOfOthersHoldsAFailedTest(t *testing.T) {
+func TestADisruptionOfOthersHoldsAFailedTest(t *testing.T) {
 	rules := Rules{Points: 1, Passes: PassesAll, OneTest: true, Sets: []Weight{{Number: 1, Max: 1}}}
 	r := SectionResult{
-		Status: Graded, Faults: []Fault{NewFault(Mismatch, OtherVersion, "")},
+		Status: Graded, Disruptions: []Disruption{NewDisruption(Mismatch, OtherVersion, "")},
 		Runs: []SectionRun{{Sets: []SetRun{{Set: 1, Verdict: result.Fail, Max: 1}}}},
 	}
 	if rules.Apply(&r); r.Score != nil || r.Reason() != OtherVersion {

@@ -36,7 +36,7 @@ const (
 	// hangs fails the set, which is then not unknown: see CountUnanswered.
 	LostOnNodes Effect = "final on nodes; a console waits"
 	// WaitsIfLost: full points are final. If any are lost the score waits. There is one exception: a download that paxbank
-	// has refused excuses nothing if the program has run. The stages report these reasons as faults; see fault.go.
+	// has refused excuses nothing if the program has run. The stages report these reasons as disruptions; see disruption.go.
 	WaitsIfLost Effect = "waits if points are lost"
 	// WaitsIfEarned: 0 points are final. If any are earned the score waits, because they were not judged.
 	WaitsIfEarned Effect = "waits if points are earned"

@@ -79,7 +79,7 @@ func (s *Rules) Apply(r *SectionResult) {
 	// 3. Each of the following can hold the score. If several do, the last one gives the reason that staff see. But a
 	// section with `one_test` that has failed a set earns nothing, whatever the verdicts of its other sets.
 	if lostAsAWhole := s.OneTest && r.Verdict == result.Fail; lostAsAWhole {
-		r.holdOneTestForFaults()
+		r.holdOneTestForDisruptions()
 		return
 	}
 	r.holdForSets(earned)
@@ -87,7 +87,7 @@ func (s *Rules) Apply(r *SectionResult) {
 	if s.Generated {
 		r.holdForGeneratedTests(earned)
 	}
-	r.holdForFaults(earned)
+	r.holdForDisruptions(earned)
 	if ofEarlierRelease := r.Exempt || r.Console != "" && !r.NeedsReads && r.Score != nil; ofEarlierRelease {
 		s.noteExemption(r)
 	}

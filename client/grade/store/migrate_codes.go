@@ -30,8 +30,8 @@ func addCodes(g *score.Grade) {
 		if r.Review != nil {
 			addCodeToReview(r.Review)
 		}
-		for i := range r.Faults {
-			addCodeToReview(&r.Faults[i].Review)
+		for i := range r.Disruptions {
+			addCodeToReview(&r.Disruptions[i].Review)
 		}
 		for i := range r.Runs {
 			addCodesToRun(g, &r.Runs[i], r.Console != "")
@@ -138,7 +138,7 @@ func newReasonOf(r *score.SectionResult) score.Reason {
 	if r.Score == nil || *r.Score >= r.Max {
 		return ""
 	}
-	if slices.ContainsFunc(r.Faults, func(f score.Fault) bool { return f.Cause == "it filled the disk" }) {
+	if slices.ContainsFunc(r.Disruptions, func(f score.Disruption) bool { return f.Cause == "it filled the disk" }) {
 		return score.FilledDisk
 	}
 

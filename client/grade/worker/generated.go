@@ -47,7 +47,7 @@ func (w *worker) confirm(ctx context.Context, sets []record.Set, verdicts []resu
 		switch {
 		case ctx.Err() != nil:
 			return nil
-		case err != nil && (!ofNodes || disk.MachineFault(err)):
+		case err != nil && (!ofNodes || disk.IsMachineError(err)):
 			return err
 		}
 	}

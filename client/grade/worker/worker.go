@@ -118,8 +118,8 @@ type End struct {
 	Reference bool
 	// NotSearched: some processes could not be inspected for that.
 	NotSearched bool
-	// Faults are those of the description and the file that a console was given.
-	Faults []score.Fault
+	// Disruptions are those of the description and the file that a console was given.
+	Disruptions []score.Disruption
 	// InSets is the time that the sets have taken, without starts and calibrations.
 	InSets time.Duration
 	// Containment describes the sandbox of the nodes.
@@ -273,7 +273,7 @@ func (w *worker) runSets(ctx context.Context, e *End) error {
 	w.sendAhead(res.Run.Ahead)
 	e.Reference = w.reference == reference.Found || reference.NamedBy(w.Command)
 	e.NotSearched = w.reference == reference.NotSearched
-	e.Faults = w.faultsOfConsole(res.Run.Sets, err)
+	e.Disruptions = w.disruptionsOfConsole(res.Run.Sets, err)
 	_, limited := errors.AsType[*operator.LimitError](err)
 	e.Untested = limited || res.Quit
 	for i := range res.Verdicts {
@@ -292,7 +292,7 @@ func (w *worker) runSets(ctx context.Context, e *End) error {
 	if e.Ended || operator.Exited(err) {
 		e.Ending = err.Error()
 	}
-	if _, ofNodes := errors.AsType[*harness.NodesError](err); ofNodes && !disk.MachineFault(err) {
+	if _, ofNodes := errors.AsType[*harness.NodesError](err); ofNodes && !disk.IsMachineError(err) {
 		err = nil // a fault of the submission
 	}
 	if err = errors.Join(err, w.keepLogs()); err != nil {

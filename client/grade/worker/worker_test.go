@@ -19,8 +19,8 @@ func TestAConsoleThatNeverWorked(t *testing.T) {
 	} {
 		w := &worker{console: &transcript.Console{Start: c.start}}
 		got := ""
-		for _, fault := range w.faultsOfConsole([]record.Set{crashed, c.second}, nil) {
-			got += fault.Detail
+		for _, disruption := range w.disruptionsOfConsole([]record.Set{crashed, c.second}, nil) {
+			got += disruption.Detail
 		}
 		if got != c.want {
 			t.Errorf("%s: %q, want %q", c.start, got, c.want)

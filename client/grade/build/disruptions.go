@@ -14,11 +14,11 @@ import (
 	"paxbank/client/support/shell"
 )
 
-// Faults returns what others have not supplied to the build, whether it has succeeded or not: the first of each kind.
-func (c *Copy) Faults() (faults []score.Fault) {
-	add := func(kind score.FaultKind, detail string) {
-		if !slices.ContainsFunc(faults, func(f score.Fault) bool { return f.Kind == kind }) {
-			faults = append(faults, score.NewFault(kind, dependencyReason(c.Fetch), detail))
+// Disruptions returns what others have not supplied to the build, whether it has succeeded or not: the first of each kind.
+func (c *Copy) Disruptions() (disruptions []score.Disruption) {
+	add := func(kind score.DisruptionKind, detail string) {
+		if !slices.ContainsFunc(disruptions, func(f score.Disruption) bool { return f.Kind == kind }) {
+			disruptions = append(disruptions, score.NewDisruption(kind, dependencyReason(c.Fetch), detail))
 		}
 	}
 	for _, miss := range c.misses {
@@ -39,12 +39,12 @@ func (c *Copy) Faults() (faults []score.Fault) {
 		add(score.Remark, "the packages of "+file+" were not fetched")
 	}
 	if other := c.lacksShellVersion(); other != "" {
-		faults = append(faults, score.NewFault(score.Mismatch, score.OtherVersion, other))
+		disruptions = append(disruptions, score.NewDisruption(score.Mismatch, score.OtherVersion, other))
 	}
 	if c.Beside != nil && !c.placesBeside() {
-		faults = append(faults, score.NewFault(score.Obstacle, score.FilesBeside, c.Beside.Entries[0].Path))
+		disruptions = append(disruptions, score.NewDisruption(score.Obstacle, score.FilesBeside, c.Beside.Entries[0].Path))
 	}
-	return faults
+	return disruptions
 }
 
 // lackSigns are what a running program says about something that a download would have brought.
@@ -84,15 +84,15 @@ func (c *Copy) unparsed(command string) *score.HeldError {
 	return nil
 }
 
-// EndingFaults returns what may explain that a program has ended by itself. Equal endings have the same cause, so the
+// EndingDisruptions returns what may explain that a program has ended by itself. Equal endings have the same cause, so the
 // class page shows one missing tool behind many losses.
-func (c *Copy) EndingFaults(output string) []score.Fault {
+func (c *Copy) EndingDisruptions(output string) []score.Disruption {
 	line := crashlog.Last(c.plain(output))
-	ending := score.NewFault(score.Remark, score.ProgramEnded, line)
+	ending := score.NewDisruption(score.Remark, score.ProgramEnded, line)
 	ending.Cause = "a program ended with: " + failureOf(line, c.ownNames()).Symptom
-	faults := []score.Fault{ending}
+	disruptions := []score.Disruption{ending}
 	if other := c.otherVersion(); other != "" {
-		faults = append(faults, score.NewFault(score.Mismatch, score.OtherVersion, other))
+		disruptions = append(disruptions, score.NewDisruption(score.Mismatch, score.OtherVersion, other))
 	}
-	return faults
+	return disruptions
 }

@@ -10,9 +10,9 @@ import (
 	"paxbank/client/support/sandbox"
 )
 
-// MachineFault reports whether an error is not the fault of a submission: its sandbox could
+// IsMachineError reports whether an error is not the fault of a submission: its sandbox could
 // not be set up, or this machine has run out of something.
-func MachineFault(err error) bool {
+func IsMachineError(err error) bool {
 	var setup *sandbox.Error
 	return errors.As(err, &setup) && !notExecutable(err) || slices.ContainsFunc(exhausted, func(e error) bool { return errors.Is(err, e) })
 }

@@ -12,25 +12,25 @@ import (
 	"paxbank/client/record"
 )
 
-// faultsOfConsole returns the signs that a console has lost points to what others gave it. stopped is why its run has
+// disruptionsOfConsole returns the signs that a console has lost points to what others gave it. stopped is why its run has
 // ended early, or nil.
-func (w *worker) faultsOfConsole(all []record.Set, stopped error) []score.Fault {
+func (w *worker) disruptionsOfConsole(all []record.Set, stopped error) []score.Disruption {
 	if w.console == nil || w.console.Type != nil {
 		return nil
 	}
 	sets := slices.DeleteFunc(slices.Clone(all), func(set record.Set) bool { return set.Console == nil })
 	if w.console.TakesTestSet() {
-		return w.faultsOfTestSet(sets, stopped)
+		return w.disruptionsOfTestSet(sets, stopped)
 	}
 	// No calibration can tell a wrong description from a wrong bank.
 	survived := func(set record.Set) bool { return set.Console.Crashed == "" }
 	if len(sets) == 0 || slices.ContainsFunc(sets, survived) {
 		return nil
 	}
-	return []score.Fault{score.NewFault(score.Obstacle, score.DescriptionFails, sets[0].Console.Crashed)}
+	return []score.Disruption{score.NewDisruption(score.Obstacle, score.DescriptionFails, sets[0].Console.Crashed)}
 }
 
-func (w *worker) faultsOfTestSet(sets []record.Set, stopped error) (faults []score.Fault) {
+func (w *worker) disruptionsOfTestSet(sets []record.Set, stopped error) (disruptions []score.Disruption) {
 	o := operator.OptionsFor(w.plan, w.console)
 	o.Project = w.Built
 	// A program may read the whole file at its start, or when its first set begins.
@@ -47,15 +47,15 @@ func (w *worker) faultsOfTestSet(sets []record.Set, stopped error) (faults []sco
 	case endedFirst:
 		signs = append(signs, difference)
 	case len(sets) > 0:
-		faults = append(faults, score.NewFault(score.Doubt, score.OtherForm, difference))
+		disruptions = append(disruptions, score.NewDisruption(score.Doubt, score.OtherForm, difference))
 	}
 	switch {
 	case signs != nil:
-		return append(faults, score.NewFault(score.Mismatch, score.OddTestSet, strings.Join(signs, "; ")))
+		return append(disruptions, score.NewDisruption(score.Mismatch, score.OddTestSet, strings.Join(signs, "; ")))
 	case endedFirst && onlyCalibrates(sets):
-		return append(faults, score.NewFault(score.Mismatch, score.EndedOnTestSet, "it may not be able to read the file"))
+		return append(disruptions, score.NewDisruption(score.Mismatch, score.EndedOnTestSet, "it may not be able to read the file"))
 	}
-	return faults
+	return disruptions
 }
 
 func clientEnded(c *record.Console) bool { return c.Crashed == "" && brokeOff(c) }

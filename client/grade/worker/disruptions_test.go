@@ -65,8 +65,8 @@ func TestWhichEndsMayBeRefusalsOfTheFile(t *testing.T) {
 			console.Worked = true
 			sets = append(sets, record.Set{Set: w.plan.Sets[i].Set, Console: &console})
 		}
-		faults := w.faultsOfConsole(sets, &operator.EndedError{})
-		if _, got := score.Decide(score.Outcome{Ran: true, Faults: faults}); got.Reason != c.want {
+		disruptions := w.disruptionsOfConsole(sets, &operator.EndedError{})
+		if _, got := score.Decide(score.Outcome{Ran: true, Disruptions: disruptions}); got.Reason != c.want {
 			t.Errorf("%q with the odd lines %v: got %q", c.sets, c.odd, got)
 		}
 	}
