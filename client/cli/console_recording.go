@@ -43,7 +43,7 @@ func replaceDescription(d *cli, path, text string) error {
 	return err
 }
 
-// newRecorder returns one that begins with the fields of the flags, and saves its draft beside path.
+// newRecorder returns a recorder that begins with the fields of the flags, and saves its draft beside path.
 func (d *cli) newRecorder(p *plan.Plan, project describe.Project, keyboard *operator.Keyboard, path, flags string) (*learning, error) {
 	draft := &describe.Draft{Flags: flags, Base: flags}
 	dir, err := os.MkdirTemp("", "paxbank-console-")

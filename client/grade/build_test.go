@@ -131,7 +131,7 @@ printf '  File "node.py", line 1\nSyntaxError: invalid syntax\n'; exit 1`})
 	}
 }
 
-func TestBuildsDownloadThroughTheGate(t *testing.T) {
+func TestBuildsDownloadThroughTheProxy(t *testing.T) {
 	needSandbox(t)
 	testenv.Need(t, "curl")
 	t.Parallel()

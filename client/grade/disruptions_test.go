@@ -15,7 +15,7 @@ import (
 	"paxbank/internal/testenv"
 )
 
-// With the real gate, lost points wait for a download that a program has missed, and for no other.
+// With the real download proxy, lost points wait for a download that a program has missed, and for no other.
 func TestLostPointsWaitForADownload(t *testing.T) {
 	testenv.Long(t)
 	needSandbox(t)

@@ -74,7 +74,7 @@ func (t *majorityAttempt) stop() {
 	}
 }
 
-// awaitMajorityAttempt gives the result of the try to a section that has run. The attempt can hold the score, so no section is
+// awaitMajorityAttempt gives the result of the attempt to a section that has run. The attempt can hold the score, so no section is
 // complete before it. It reports false if staff have interrupted the attempt.
 func (r *runner) awaitMajorityAttempt(ctx context.Context, attempt *majorityAttempt, a *attempt) bool {
 	if attempt == nil || a.result.Status != score.Graded {

@@ -17,7 +17,7 @@ import (
 	"paxbank/client/console/trust"
 	"paxbank/client/grade/build"
 	"paxbank/client/grade/deps"
-	"paxbank/client/grade/deps/gate"
+	"paxbank/client/grade/deps/downloadproxy"
 	"paxbank/client/grade/disk"
 	"paxbank/client/grade/machine"
 	"paxbank/client/grade/score"
@@ -110,18 +110,20 @@ func (s *standIns) build(ctx context.Context, c *build.Copy) (o deps.Outcome, ou
 	if work.flaw == deniedCall { // only a sandbox denies it
 		c.Policy = func() *sandbox.Policy { return &sandbox.Policy{Mode: sandbox.Auto} }
 	}
-	miss := func(why gate.Reason) { o.Misses = []gate.Miss{{URL: "https://registry.test/p", Reason: why}} }
+	miss := func(why downloadproxy.Reason) {
+		o.Misses = []downloadproxy.Miss{{URL: "https://registry.test/p", Reason: why}}
+	}
 	switch {
 	case now == noBuildSandbox:
 		return o, "", errSandbox
 	case s.lacksPackage && now == noPipSandbox:
 		sandbox.ReportIncident(c.Work, errSandbox)
 	case s.lacksPackage:
-		miss(gate.Failed)
+		miss(downloadproxy.Failed)
 	case work.download == refusedURL:
-		miss(gate.Refused)
+		miss(downloadproxy.Refused)
 	case work.download == absentPackage:
-		miss(gate.Absent)
+		miss(downloadproxy.Absent)
 	}
 	o.End = sandbox.End{Cause: sandbox.Failed, Result: "exit status 1"}
 	switch {

@@ -121,7 +121,7 @@ func (b built) outcomeOf(err error) score.Outcome {
 	disruption := breakdown(err)
 	if held, is := errors.AsType[*score.HeldError](err); is {
 		disruption = score.NewDisruption(score.Obstacle, held.Reason, held.Detail)
-		// The error describes a missed download better than the gate does: it also has what the build printed.
+		// The error describes a missed download better than the download proxy does: it also has what the build printed.
 		sameCause := func(f score.Disruption) bool { return f.Kind == score.Temporary && f.Reason == held.Reason }
 		if slices.ContainsFunc(b.disruptions, sameCause) {
 			disruption.Kind = score.Temporary

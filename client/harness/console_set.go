@@ -22,7 +22,7 @@ type consoleSet struct {
 	plan        *plan.Plan
 	description *transcript.Console // what to type and how to read the output, as the user gave it
 	setJudge    *setJudge
-	operator    *operator.Operator // types and reads, and knows the patterns (it calls them forms)
+	operator    *operator.Operator // types and reads, and knows the patterns
 	bank        *consoleBank       // knows the earlier sets
 
 	position int

@@ -9,7 +9,7 @@ import (
 
 // This file keeps a misread number from deciding a verdict. paxbank finds balances in the output of a student's client
 // program by patterns. The line "n1: 10" may be a balance, but it may also be the length of n1's log. Such a number is
-// a suspect until something has proven that its pattern shows balances. Other packages call a pattern a form.
+// a suspect until something has proven that its pattern shows balances.
 
 // decisiveSuspects returns the numbers in the program's output that were read as balances but may be something else, if
 // the set passes or fails with them and would get another verdict without them. Otherwise, or if the set broke off, it

@@ -12,7 +12,7 @@ import (
 	"paxbank/client/support/lists"
 )
 
-// An attempt is one attempt to run a set. A correct bank can miss its deadlines on a busy machine, so an attempt that does not
+// An attempt is one execution of a set. A correct bank can miss its deadlines on a busy machine, so an attempt that does not
 // pass may be void: it does not count, and the set runs again. This file has the one rule for that. An attempt is void only
 // if something has slowed it down, and slowness can explain all that went wrong. The findings say whether it can, and
 // never the diagnosis, which is a guess.
@@ -32,7 +32,7 @@ const (
 	// BusyMachine means programs that paxbank does not control. They may go on, so the number of attempts is limited.
 	BusyMachine
 	// OwnLoad means other sets, other submissions, or the faults of a generated test. Such an attempt does not count towards
-	// MaxTries, so the caller must end with an attempt that runs alone.
+	// MaxAttempts, so the caller must end with an attempt that runs alone.
 	OwnLoad
 )
 
@@ -53,7 +53,7 @@ func ShouldRepeatAttempt(set *record.Set, verdict *result.SetVerdict, hindrance 
 	return delayExplains(set, verdict)
 }
 
-// isLastAttempt reports whether an attempt that ran alone has to count: it is the third try, or the second
+// isLastAttempt reports whether an attempt that ran alone has to count: it is the third attempt, or the second
 // one that has failed, not counting tries that ran beside other sets. Further tries would hide mistakes that show
 // only in some runs.
 func isLastAttempt(verdict *result.SetVerdict, earlier []record.Attempt) bool {

@@ -21,7 +21,7 @@ import (
 // results directory of first attempts, 2 that of second ones.
 const AttemptsDir = "tries"
 
-// earlier is a results directory of earlier that do not count, each of another set.
+// earlier is a results directory of attempts that do not count, each of another set.
 type earlier struct {
 	*Recorder
 	run      record.Run

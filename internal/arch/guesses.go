@@ -18,7 +18,7 @@ var ofDiagnosis = []string{"Causes", "Statements", "CausesOfRun", "NeedsSetsBefo
 // deciding are the beginnings of the paths of the files that decide verdicts, points or repetitions.
 var deciding = []string{
 	"client/nodes/runner/", "client/harness/regrade/", "client/grade/score/", "client/grade/store/",
-	"client/judge/examine/", "client/judge/tries.go", "client/judge/reading.go", "client/explore/confirm.go",
+	"client/judge/examine/", "client/judge/attempts.go", "client/judge/reading.go", "client/explore/confirm.go",
 }
 
 // decidingPackages decide too, unlike most of the packages below them.

@@ -17,7 +17,7 @@ import (
 var removals = map[string][]string{
 	"os.MkdirTemp has made it, or a directory above it": {
 		"client/bench/setup.go: s.temp",
-		"client/cli/console_sitting.go: l.dir",
+		"client/cli/console_recording.go: l.dir",
 		"client/console/operator/workspace.go: w.copyParent",
 		"client/console/operator/workspace.go: w.plainDir",
 		"client/grade/toolchain/versions.go: dir",

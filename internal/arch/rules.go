@@ -125,7 +125,7 @@ var arrows = []arrow{
 	{from: "client/judge/examine", never: []string{"client/judge/diagnosis"}, why: "no verdict depends on a guess"},
 	{from: "client/nodes/...", never: []string{"client/judge/result"}, why: "running a set and judging it are separate"},
 	{from: "client/console/...", never: []string{"client/nodes/..."}, why: "a console is operated without the contract"},
-	{from: "client/grade/deps/gate", only: []string{"client/support/...", "internal/..."},
+	{from: "client/grade/deps/downloadproxy", only: []string{"client/support/...", "internal/..."},
 		why: "what has a network knows no submission and no test set"},
 	{from: "client/grade/score", never: []string{"client/grade/store", "client/grade/worker"},
 		why: "points follow from results, and not from how these came about"},

@@ -40,8 +40,8 @@ func TestCheckNoDiagnosisFindsWhatItShould(t *testing.T) {
 	for _, c := range []struct{ file, src, want string }{
 		{"client/harness/a.go", `package p; var n = len(v.Checks)`, ""},
 		{"client/harness/a.go", `package p; var n = len(v.Causes)`, "Causes"},
-		{"client/judge/tries.go", `package p; var late = diagnosis.Of(c)`, "diagnosis"},
-		{"client/judge/tries.go", `package p; var known = NeedsSetsBefore(v)`, "NeedsSetsBefore"},
+		{"client/judge/attempts.go", `package p; var late = diagnosis.Of(c)`, "diagnosis"},
+		{"client/judge/attempts.go", `package p; var known = NeedsSetsBefore(v)`, "NeedsSetsBefore"},
 		{"client/report/a.go", `package p; var n = len(v.Causes)`, ""},
 	} {
 		expect(t, checkNoDiagnosis(c.file, []byte(c.src)), c.want)

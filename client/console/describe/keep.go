@@ -35,7 +35,7 @@ func personsFile(path string) userfile.File {
 	}}
 }
 
-// SetAside makes the next recording of a description begin anew. A recording stays, in a copy. Of the draft only Written
+// SetAside makes the next recording of a description begin anew. An earlier one stays, in a copy. Of the draft only Written
 // stays, by which the next recording tells whether a person has edited the file.
 func SetAside(description string) error {
 	d, _ := ReadDraft(description)

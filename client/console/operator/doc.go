@@ -21,7 +21,7 @@
 //   - A calibration is a few simple transfers with known results, which test a description. A trial run is a calibration
 //     of a proposal. Both go through Replay.
 //   - A cue is what a program shows when it wants a line: its prompt, or a question that `answers` lists.
-//   - A part (transcript.Part) is a piece of the output of one process. A form is the pattern of a line with balances.
+//   - A part (transcript.Part) is a piece of the output of one process. A line pattern is the words around a balance.
 //   - An item is an account, and a node is a server of the bank. A node is down if the test set has failed it.
 //   - A set is one group of transfers and other commands in a test set, which gets one verdict.
 //   - Balances rest when they stay the same from one reading to the next. `settle` is the time between these readings.

@@ -63,7 +63,7 @@ type Operator struct {
 	known  trust.Machine
 	next   trust.Action    // what Prepare has found that the next Start must do
 	trial  *Trial          // of the last calibration, or nil
-	tested map[string]bool // the line patterns that TestForms has tried
+	tested map[string]bool // the line patterns that TestLinePatterns has tried
 	ports  *sharedPorts
 }
 

@@ -33,7 +33,7 @@ func (r *setRunner) typeSet(ctx context.Context, set *testset.Set, turns *turns)
 		}
 
 		// A fault must come after the transfers before it, and before those after it.
-		if betweenDefectAndTransfer := i > 0 && cmd.Marker() != commands[i-1].Marker(); betweenDefectAndTransfer {
+		if betweenFaultAndTransfer := i > 0 && cmd.Marker() != commands[i-1].Marker(); betweenFaultAndTransfer {
 			if err := r.waiter.awaitSilence(ctx, cmp.Or(description.Silence, r.options.settle())); err != nil {
 				return err
 			}

@@ -25,7 +25,7 @@
 // the item of the balances below it, which is then the subject of these lines. A listing is a node's table that has only
 // the items that have changed.
 //
-// The line pattern of a balance is the words and signs around it; the manual calls it the pattern of its line. A line pattern is proven
+// The line pattern of a balance is the words and signs around it. It is proven
 // once it has shown right balances, and refuted if it has shown something else. Only a proven line pattern can cost points
 // (proof.go).
 //

@@ -26,7 +26,7 @@ func (l *learner) typedRun() *Run {
 		wereDown := len(down)
 		if s.transfer == nil {
 			inRow = false
-			l.noteDefect(s, down)
+			l.noteFault(s, down)
 		}
 
 		hasRecovered := len(down) < wereDown && run.Sets != nil
@@ -112,7 +112,7 @@ func (l *learner) mayCommitAfterRecovery() bool {
 		case s.inTypedSet && isPending:
 			return true
 		default:
-			l.noteDefect(s, down)
+			l.noteFault(s, down)
 		}
 	}
 	return false
@@ -129,8 +129,8 @@ func (l *learner) mixesSetsAndTransfers() bool {
 	return readsFile && slices.ContainsFunc(l.commands, isTransfer) && slices.ContainsFunc(l.commands, runsSet)
 }
 
-// noteDefect notes in down that a command has failed or recovered a node.
-func (l *learner) noteDefect(s *step, down map[string]bool) {
+// noteFault notes in down that a command has failed or recovered a node.
+func (l *learner) noteFault(s *step, down map[string]bool) {
 	node := s.node
 	if node == "" { // the 2 of "fail 2" may have been taken for an item
 		node, _ = l.names.node(s.item)

@@ -89,7 +89,7 @@ func TestNamesThatContradictTheClustersAreADefect(t *testing.T) {
 	c, _ := calibrationOfDefaultBank(t)
 	parts := answersOf(c, "124356789")
 	if defect := c.Compare(&Console{}, 0, parts[0]).Defect; defect == nil || defect.Field != "numbering" {
-		t.Errorf("got the fault %v, want one in numbering", defect)
+		t.Errorf("got the defect %v, want one in numbering", defect)
 	}
 }
 

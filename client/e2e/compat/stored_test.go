@@ -91,7 +91,7 @@ func TestStoredResultsOpen(t *testing.T) {
 	}
 }
 
-// Another paxbank builds anew, so the kept build must only be no obstacle. A new test set makes it look for one.
+// Another paxbank builds anew, so the cached build must only be no obstacle. A new test set makes it look for one.
 func TestClassWithAKeptBuildIsGraded(t *testing.T) {
 	testenv.NeedLinux(t)
 	testenv.Need(t, "tar", "gzip", "bwrap")

@@ -62,7 +62,7 @@ func (c *Copy) FetchAhead(ctx context.Context) (problems []string, err error) {
 		return nil, err
 	}
 	c.Forget() // it may lack what is fetched now
-	last, err := c.buildWithGate(ctx, args)
+	last, err := c.buildWithProxy(ctx, args)
 	if err != nil || last.Cause == sandbox.Succeeded {
 		return c.deps.Problems, err
 	}
@@ -88,8 +88,8 @@ type buildRun struct {
 	shared bool // other submissions used the machine meanwhile
 }
 
-// buildWithGate returns the last run of the build. Its gate ends with it.
-func (c *Copy) buildWithGate(ctx context.Context, args []string) (last buildRun, err error) {
+// buildWithProxy returns the last run of the build. Its download proxy ends with it.
+func (c *Copy) buildWithProxy(ctx context.Context, args []string) (last buildRun, err error) {
 	if c.StandIn != nil {
 		last.Outcome, last.output, err = c.StandIn(ctx, c)
 		c.misses = last.Misses

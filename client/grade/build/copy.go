@@ -6,7 +6,7 @@ import (
 	"os/exec"
 
 	"paxbank/client/grade/deps"
-	"paxbank/client/grade/deps/gate"
+	"paxbank/client/grade/deps/downloadproxy"
 	"paxbank/client/grade/intake"
 	"paxbank/client/grade/machine"
 	"paxbank/client/grade/suite"
@@ -41,7 +41,7 @@ type Copy struct {
 	// Overloaded returns an error if a timeout says nothing about the submission.
 	Overloaded func() error
 	Progress   func(string)
-	// StandIn, if set, takes the place of the gate and the build command, for the simulator.
+	// StandIn, if set, takes the place of the download proxy and the build command, for the simulator.
 	StandIn func(context.Context, *Copy) (outcome deps.Outcome, output string, err error)
 
 	// Work is the folder of the copy, and Repairs say what was changed in it. Prepare sets both, and Build may change them.
@@ -51,8 +51,8 @@ type Copy struct {
 	Printed []string
 
 	deps     deps.Environment
-	misses   []gate.Miss // of all steps of its build
-	withBash bool        // an earlier build has failed because sh is not bash
+	misses   []downloadproxy.Miss // of all steps of its build
+	withBash bool                 // an earlier build has failed because sh is not bash
 }
 
 // bySuite reports whether the copy is built and started as the suite says, which may not fit its folders.

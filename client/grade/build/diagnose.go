@@ -35,13 +35,13 @@ var (
 	)
 	// moduleSigns are about a module that an interpreter lacks. They do not say why.
 	moduleSigns = anyOf(`No module named`, `Cannot find (module|package) '[^./]`)
-	// dependencySigns are about a package that could not be installed, and a download that went past the gate.
+	// dependencySigns are about a package that could not be installed, and a download that went past the download proxy.
 	dependencySigns = anyOf(
 		`externally-managed-environment`, `Could not locate the bindings file`,
 		`module lookup disabled|dial tcp: lookup|reading file://`, `\b(ENOTFOUND|EAI_AGAIN|ENETUNREACH)\b`,
 		`UnknownHostException|failure in name resolution|Could not resolve host|[Nn]etwork is unreachable`,
 	)
-	// managerSigns are what package managers say about a download. They count where there is no gate to ask.
+	// managerSigns are what package managers say about a download. They count where there is no proxy to ask.
 	managerSigns = anyOf(
 		`proxyconnect|\bENOTCACHED\b|No matching distribution`, `(Gradle|Maven)WrapperMain`,
 		`could not be resolved|Could not resolve|in offline mode|No plugin found for prefix`, "failed to (get|download) `|no matching package named",

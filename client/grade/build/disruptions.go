@@ -8,7 +8,7 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 
 	"paxbank/client/grade/deps"
-	"paxbank/client/grade/deps/gate"
+	"paxbank/client/grade/deps/downloadproxy"
 	"paxbank/client/grade/score"
 	"paxbank/client/support/crashlog"
 	"paxbank/client/support/shell"
@@ -23,10 +23,10 @@ func (c *Copy) Disruptions() (disruptions []score.Disruption) {
 	}
 	for _, miss := range c.misses {
 		switch miss.Reason {
-		case gate.Absent, gate.NoDownload: // every package manager makes such requests
-		case gate.Failed, gate.NotStored:
+		case downloadproxy.Absent, downloadproxy.NoDownload: // every package manager makes such requests
+		case downloadproxy.Failed, downloadproxy.NotStored:
 			add(score.Temporary, miss.Error())
-		case gate.OverLimit:
+		case downloadproxy.OverLimit:
 			add(score.Remark, miss.Error())
 		default:
 			add(score.Doubt, miss.Error())

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"paxbank/client/grade/deps"
-	"paxbank/client/grade/deps/gate"
+	"paxbank/client/grade/deps/downloadproxy"
 	"paxbank/client/grade/gradetest"
 	"paxbank/client/grade/score"
 	"paxbank/client/support/shell"
@@ -153,14 +153,14 @@ func TestLacking(t *testing.T) {
 }
 
 func TestAMissingModuleIsAFailedDownloadOnlyAfterOne(t *testing.T) {
-	missed := func(reason gate.Reason) []gate.Miss { return []gate.Miss{{Reason: reason}} }
+	missed := func(reason downloadproxy.Reason) []downloadproxy.Miss { return []downloadproxy.Miss{{Reason: reason}} }
 	for name, c := range map[string]struct {
 		copy Copy
 		want score.Reason
 	}{
 		"no download":                {Copy{}, score.AbsentModule},
-		"a file that need not exist": {Copy{misses: missed(gate.Absent)}, score.AbsentModule},
-		"a file that is not stored":  {Copy{misses: missed(gate.NotStored)}, score.NotFetched},
+		"a file that need not exist": {Copy{misses: missed(downloadproxy.Absent)}, score.AbsentModule},
+		"a file that is not stored":  {Copy{misses: missed(downloadproxy.NotStored)}, score.NotFetched},
 		"packages were not fetched":  {Copy{deps: deps.Environment{Unfetched: "requirements.txt"}}, score.NotFetched},
 		"a failed installation":      {Copy{deps: deps.Environment{Problems: []string{"pip"}}}, score.NotFetched},
 	} {

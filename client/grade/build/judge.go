@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"paxbank/client/grade/deps"
-	"paxbank/client/grade/deps/gate"
+	"paxbank/client/grade/deps/downloadproxy"
 	"paxbank/client/grade/score"
 	"paxbank/client/grade/suite"
 	"paxbank/client/grade/toolchain"
@@ -19,7 +19,7 @@ type facts struct {
 	exceeded, silent bool
 	outOfTime        bool
 	overLimit        bool // it was killed at a limit of the sandbox, which no suite can name
-	misses           []gate.Miss
+	misses           []downloadproxy.Miss
 	problems         []string         // of the steps before the build
 	hint             *score.HeldError // what the output says about this machine, or nil
 	saysNotFound     bool             // a package manager has said that it lacks something

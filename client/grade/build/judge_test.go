@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/grade/deps/gate"
+	"paxbank/client/grade/deps/downloadproxy"
 	"paxbank/client/grade/gradetest"
 	"paxbank/client/grade/score"
 	"paxbank/client/support/crashlog"
@@ -15,7 +15,9 @@ func TestWhichFailedBuildsGetZero(t *testing.T) {
 	syntax := firstError("A.java:2: error: ';' expected", files)
 	other := firstError("A.java:2: error: cannot find symbol", files)
 	module := firstError("A.java:1: error: package a does not exist", files)
-	missed := func(reason gate.Reason) []gate.Miss { return []gate.Miss{{URL: "https://a.test/b", Reason: reason}} }
+	missed := func(reason downloadproxy.Reason) []downloadproxy.Miss {
+		return []downloadproxy.Miss{{URL: "https://a.test/b", Reason: reason}}
+	}
 	hint := func(r score.Reason) *score.HeldError { return &score.HeldError{Reason: r} }
 	var zero score.Reason
 	for name, c := range map[string]struct {
@@ -27,20 +29,20 @@ func TestWhichFailedBuildsGetZero(t *testing.T) {
 		"silent":                      {facts{silent: true}, zero, zero},
 		"over a limit":                {facts{exceeded: true}, zero, zero},
 		"over a limit of the sandbox": {facts{exceeded: true, overLimit: true}, score.SandboxLimit, score.SandboxLimit},
-		"silent, not fetched":         {facts{silent: true, misses: missed(gate.NotStored)}, score.NotFetched, score.NotFetched},
-		"silent, absent":              {facts{silent: true, fetch: true, misses: missed(gate.Absent)}, score.DownloadFailed, score.DownloadFailed},
-		"over a limit, failed":        {facts{exceeded: true, fetch: true, misses: missed(gate.Failed)}, score.DownloadFailed, score.DownloadFailed},
-		"over a limit, upload":        {facts{exceeded: true, misses: missed(gate.NoDownload)}, score.UnexplainedBuild, score.UnexplainedBuild},
+		"silent, not fetched":         {facts{silent: true, misses: missed(downloadproxy.NotStored)}, score.NotFetched, score.NotFetched},
+		"silent, absent":              {facts{silent: true, fetch: true, misses: missed(downloadproxy.Absent)}, score.DownloadFailed, score.DownloadFailed},
+		"over a limit, failed":        {facts{exceeded: true, fetch: true, misses: missed(downloadproxy.Failed)}, score.DownloadFailed, score.DownloadFailed},
+		"over a limit, upload":        {facts{exceeded: true, misses: missed(downloadproxy.NoDownload)}, score.UnexplainedBuild, score.UnexplainedBuild},
 		"silent, incomplete":          {facts{silent: true, problems: []string{"a"}}, score.NotFetched, score.NotFetched},
 		"only says so":                {facts{saysNotFound: true}, score.UnexplainedBuild, zero},
 		"syntax":                      {facts{first: syntax}, score.CompileError, zero},
 		"settled syntax":              {facts{first: syntax, settled: true}, zero, zero},
-		"settled syntax, refused":     {facts{first: syntax, settled: true, misses: missed(gate.Refused)}, zero, zero},
+		"settled syntax, refused":     {facts{first: syntax, settled: true, misses: missed(downloadproxy.Refused)}, zero, zero},
 		"settled, but a preview":      {facts{first: syntax, settled: true, hint: hint(score.OldCompiler)}, score.OldCompiler, zero},
 		"settled, but which folder":   {facts{first: syntax, settled: true, hint: hint(score.UnclearRoot)}, score.UnclearRoot, score.UnclearRoot},
 		"other error":                 {facts{first: other, settled: true}, score.CompileError, zero},
-		"other error after a probe":   {facts{first: other, misses: missed(gate.Absent)}, score.CompileError, zero},
-		"other error after refusal":   {facts{first: other, fetch: true, misses: missed(gate.Refused)}, score.DownloadFailed, score.DownloadFailed},
+		"other error after a probe":   {facts{first: other, misses: missed(downloadproxy.Absent)}, score.CompileError, zero},
+		"other error after refusal":   {facts{first: other, fetch: true, misses: missed(downloadproxy.Refused)}, score.DownloadFailed, score.DownloadFailed},
 		"other error without a tool":  {facts{first: other, hint: hint(score.MissingTool)}, score.MissingTool, score.MissingTool},
 		"module":                      {facts{first: module}, score.MissingModule, score.MissingModule},
 		"other system":                {facts{hint: hint(score.OtherSystem)}, score.OtherSystem, zero},

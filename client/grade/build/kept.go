@@ -34,7 +34,7 @@ const worthKeeping = time.Second
 // buildOrRestore is buildWithGate, unless the same build has been kept.
 func (c *Copy) buildOrRestore(ctx context.Context, args []string) (buildRun, error) {
 	if !c.mayKeep() {
-		return c.buildWithGate(ctx, args)
+		return c.buildWithProxy(ctx, args)
 	}
 	key, err := c.key()
 	if err != nil {
@@ -50,7 +50,7 @@ func (c *Copy) buildOrRestore(ctx context.Context, args []string) (buildRun, err
 	c.Forget()
 	start := time.Now()
 	stopWatching := machine.WatchDisk(machine.ReadSpace, c.Scratch, c.Policy().Limits.OrDefaults().Disk)
-	run, err := c.buildWithGate(ctx, args)
+	run, err := c.buildWithProxy(ctx, args)
 	lackedNothing := stopWatching() == nil && c.Disruptions() == nil
 	savesTime := args != nil || time.Since(start) >= worthKeeping
 	if err == nil && run.Cause == sandbox.Succeeded && lackedNothing && savesTime {
@@ -92,7 +92,7 @@ func (c *Copy) keep(ctx context.Context, key string, took time.Duration) {
 	_ = c.archive().write(ctx, kept, c.Work, maxArchived) // then it is built again
 }
 
-// restore puts the kept build in the place of the copy, and returns the time that it took to build.
+// restore puts the cached build in the place of the copy, and returns the time that it took to build.
 func (c *Copy) restore(ctx context.Context, key string) (took time.Duration, ok bool) {
 	kept, files, err := c.archive().open()
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// archivesDir, among the dependencies, has the kept builds.
+	// archivesDir, among the dependencies, has the cached builds.
 	archivesDir = "builds"
 	// maxArchived is for all of them, in bytes. When it is reached, new builds are not kept. Replacing the oldest would
 	// remove each one just before a grading of the class comes to it.

@@ -42,7 +42,7 @@ func newKeeper(t *testing.T, script string) *keeper {
 		testenv.Unsupported(t, err)
 	}
 	if machine.ReadSpace(k.Dependencies).Free < 2*diskReserve {
-		testenv.Unsupported(t, "the disk is too full for kept builds")
+		testenv.Unsupported(t, "the disk is too full for cached builds")
 	}
 	testenv.WriteFiles(t, k.Root, map[string]string{"build.sh": script + "\ntee mark </proc/sys/kernel/random/uuid"})
 	return k

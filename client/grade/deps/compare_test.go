@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/grade/deps/gate"
+	"paxbank/client/grade/deps/downloadproxy"
 	"paxbank/client/support/sandbox"
 	"paxbank/internal/testenv"
 )
@@ -101,7 +101,7 @@ type tool struct {
 	isOptional bool
 	files      []string // the ends of the paths that it asks for
 	build      string
-	// setUp starts the stand-in. direct has the files that lead there without the gate.
+	// setUp starts the stand-in. direct has the files that lead there without the download proxy.
 	setUp func(c *class) (project, direct files)
 }
 
@@ -156,7 +156,7 @@ var tools = map[string]tool{
 	},
 }
 
-// buildsDirectly reports whether a project works without the gate, and with empty caches.
+// buildsDirectly reports whether a project works without the download proxy, and with empty caches.
 func (c *class) buildsDirectly(project files, build string) bool {
 	dir, caches := c.TempDir(), c.TempDir()
 	testenv.WriteFiles(c, dir, project)
@@ -173,7 +173,7 @@ func (c *class) buildsDirectly(project files, build string) bool {
 	return err == nil && strings.Contains(string(output), "answer 42")
 }
 
-func TestWithAndWithoutTheGate(t *testing.T) {
+func TestWithAndWithoutTheProxy(t *testing.T) {
 	testenv.Long(t)
 	for i, name := range []string{"pip", "npm", "maven", "go", "cargo", "uv", "poetry", "gradle"} {
 		t.Run(name, func(t *testing.T) {
@@ -195,16 +195,16 @@ func compare(t *testing.T, tool tool, seed int) {
 	c.fault.Store(f)
 	r := c.try("ann", project, true, tool.build, "")
 	through := r.Cause == sandbox.Succeeded
-	t.Logf("%s at *%s, lasting %t: builds with the gate %t", f.kind, f.files, f.isLasting, through)
+	t.Logf("%s at *%s, lasting %t: builds with the proxy %t", f.kind, f.files, f.isLasting, through)
 	if !through || !strings.Contains(r.output, "answer 42") {
 		c.fault.Store(faultOf(seed, tool))
 		isHarmless := f.kind == "healthy" || f.kind == "slow"
 		if isHarmless || c.buildsDirectly(with(project, direct), tool.build) {
-			t.Errorf("it should build, as it does without the gate:\n%s", r.output)
+			t.Errorf("it should build, as it does without the proxy:\n%s", r.output)
 		}
 	}
-	blamesRegistry := slices.ContainsFunc(r.missed, func(m gate.Miss) bool {
-		return m.Reason == gate.Failed || m.Reason == gate.Absent && f.kind == "absent"
+	blamesRegistry := slices.ContainsFunc(r.missed, func(m downloadproxy.Miss) bool {
+		return m.Reason == downloadproxy.Failed || m.Reason == downloadproxy.Absent && f.kind == "absent"
 	})
 	if !through && !blamesRegistry {
 		t.Errorf("no miss explains the failure: %v\n%s", r.missed, r.output)

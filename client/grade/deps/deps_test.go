@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/grade/deps/gate"
+	"paxbank/client/grade/deps/downloadproxy"
 	"paxbank/client/support/sandbox"
 	"paxbank/internal/testenv"
 )
@@ -86,8 +86,8 @@ type result struct {
 	Outcome
 	problems []string
 	fetchLog string
-	missed   []gate.Miss // by all steps
-	output   string      // of the build, and then of the start command
+	missed   []downloadproxy.Miss // by all steps
+	output   string               // of the build, and then of the start command
 }
 
 // try builds a project, and then runs start as a console would be run.
@@ -416,7 +416,7 @@ func TestStoreFromBeforeTheChecks(t *testing.T) {
 	c.expect(c.try("name student2", python, true, showPython, ""), "answer 42", "")
 }
 
-func TestStoreFromBeforeTheGate(t *testing.T) {
+func TestStoreFromBeforeTheProxy(t *testing.T) {
 	released := testenv.ProgramsAt(t, "0.4.0", "client")
 	c := newClass(t, "npm", "python3", "mvn")
 	projects := map[string]files{

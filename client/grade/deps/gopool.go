@@ -51,7 +51,7 @@ func (s *Supplier) linkRequired(p goProject, work string) (linked []string, err 
 			}
 			sum := filepath.Join(downloadsDir, downloadOf(dir, ".ziphash"))
 			text, absent := os.ReadFile(filepath.Join(pool, sum))
-			if absent != nil || !s.gate.Claim(goURL+"/"+downloadOf(dir, ".zip"), nil) {
+			if absent != nil || !s.proxy.Claim(goURL+"/"+downloadOf(dir, ".zip"), nil) {
 				continue
 			}
 			pooled, showErr := s.show(goModules, dir)
@@ -117,10 +117,10 @@ func (s *Supplier) claimLayer(layer string) bool {
 			return err
 		}
 		var content []byte
-		if path.Ext(file) == ".mod" { // the gate may have replaced a bad one since
+		if path.Ext(file) == ".mod" { // the download proxy may have replaced a bad one since
 			content, err = os.ReadFile(filepath.Join(layer, downloadsDir, file))
 		}
-		if !s.gate.Claim(goURL+"/"+file, content) {
+		if !s.proxy.Claim(goURL+"/"+file, content) {
 			return fs.ErrPermission
 		}
 		return err

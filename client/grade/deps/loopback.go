@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/grade/deps/gate"
+	"paxbank/client/grade/deps/downloadproxy"
 )
 
-// A build may test a server of its own, so requests for the loopback do not go to the gate. But a mirror may run on
+// A build may test a server of its own, so requests for the loopback do not go to the download proxy. But a mirror may run on
 // the loopback of the machine, and programs can exempt only a whole host. So a name of the loopback stays with the
-// gate if the build may need a server of that name.
+// download proxy if the build may need a server of that name.
 
 var (
 	loopbackNames = []string{"localhost", "127.0.0.1", "0.0.0.0", "::1"}
@@ -19,11 +19,11 @@ var (
 )
 
 // clients match the programs that may learn the URL of a mirror, from its index or from a project's files.
-var clients = map[gate.Protocol]*regexp.Regexp{
-	gate.PyPI:  regexp.MustCompile(`\b(pip[\d.]*|pipx|pipenv|uvx?|poetry|pdm|hatch|tox|setup\.py|-m build|PIP_\w+)\b`),
-	gate.Npm:   regexp.MustCompile(`\b(npm|npx|yarn|pnpm|bun|npm_config_\w+)\b`),
-	gate.Cargo: regexp.MustCompile(`\bcargo\b`),
-	gate.Maven: regexp.MustCompile(`\b(gradlew?|sbt)\b`),
+var clients = map[downloadproxy.Protocol]*regexp.Regexp{
+	downloadproxy.PyPI:  regexp.MustCompile(`\b(pip[\d.]*|pipx|pipenv|uvx?|poetry|pdm|hatch|tox|setup\.py|-m build|PIP_\w+)\b`),
+	downloadproxy.Npm:   regexp.MustCompile(`\b(npm|npx|yarn|pnpm|bun|npm_config_\w+)\b`),
+	downloadproxy.Cargo: regexp.MustCompile(`\bcargo\b`),
+	downloadproxy.Maven: regexp.MustCompile(`\b(gradlew?|sbt)\b`),
 }
 
 // ownHosts returns the names of the loopback that mean the build's own.
@@ -42,7 +42,7 @@ func (s *Supplier) ownHosts() []string {
 		if !isUsed && !loopbackURL.MatchString(s.copy.build) {
 			continue // without asking its tool
 		}
-		for _, server := range s.gate.Servers(protocol) {
+		for _, server := range s.proxy.Servers(protocol) {
 			if isUsed || strings.Contains(s.copy.build, "//"+server.Host+"/") {
 				ofMachine[server.Hostname()] = true
 			}

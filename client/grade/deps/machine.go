@@ -18,7 +18,7 @@ import (
 	"github.com/jdx/go-netrc"
 	"golang.org/x/net/http/httpproxy"
 
-	"paxbank/client/grade/deps/gate"
+	"paxbank/client/grade/deps/downloadproxy"
 )
 
 const (
@@ -85,7 +85,7 @@ func readSettings(file string) (string, error) {
 func netrcFile() string { return cmp.Or(os.Getenv("NETRC"), inHome(".netrc")) }
 
 // netrcLogin returns the name and the password that ~/.netrc has for the server of a source, or "" for both.
-func netrcLogin(s gate.Source) (name, password string, err error) {
+func netrcLogin(s downloadproxy.Source) (name, password string, err error) {
 	text, err := readSettings(netrcFile())
 	if err != nil {
 		return "", "", err
@@ -122,8 +122,8 @@ type mirror struct {
 	setting, loginSetting, certificateSetting string
 }
 
-func (m mirror) source() (gate.Source, error) {
-	s, err := gate.ParseSource(m.url)
+func (m mirror) source() (downloadproxy.Source, error) {
+	s, err := downloadproxy.ParseSource(m.url)
 	if err != nil {
 		return s, fmt.Errorf("%s: %w", m.setting, err)
 	}
@@ -144,7 +144,7 @@ func (m mirror) source() (gate.Source, error) {
 }
 
 // sources returns the source of a mirror, with the login of ~/.netrc if it has no other.
-func (m mirror) sources() ([]gate.Source, error) {
+func (m mirror) sources() ([]downloadproxy.Source, error) {
 	s, err := m.source()
 	if err != nil {
 		return nil, err
@@ -155,10 +155,10 @@ func (m mirror) sources() ([]gate.Source, error) {
 			return nil, err
 		}
 		if password != "" {
-			s.Authorization = gate.Basic(name, password)
+			s.Authorization = downloadproxy.Basic(name, password)
 		}
 	}
-	return []gate.Source{s}, nil
+	return []downloadproxy.Source{s}, nil
 }
 
 func (m mirror) tlsConfig() (*tls.Config, error) {

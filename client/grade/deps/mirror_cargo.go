@@ -10,7 +10,7 @@ import (
 
 	"github.com/BurntSushi/toml"
 
-	"paxbank/client/grade/deps/gate"
+	"paxbank/client/grade/deps/downloadproxy"
 )
 
 // cargoFile is Cargo's config.toml or credentials.toml. Only a nightly Cargo can say its settings.
@@ -23,7 +23,7 @@ type cargoFile struct {
 	HTTP       struct{ CAInfo, Proxy string }
 }
 
-func cargoIndex() ([]gate.Source, error) {
+func cargoIndex() ([]downloadproxy.Source, error) {
 	home := cmp.Or(os.Getenv("CARGO_HOME"), inHome(".cargo"))
 	var settings, credentials cargoFile
 	if err := cmp.Or(settings.read(home, "config"), credentials.read(home, "credentials")); err != nil {

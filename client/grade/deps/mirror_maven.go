@@ -16,7 +16,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/grade/deps/gate"
+	"paxbank/client/grade/deps/downloadproxy"
 )
 
 // mavenFiles has the settings of the user, and then those of the installation. Maven itself could say them only
@@ -56,12 +56,12 @@ type mavenRepository struct {
 	URL string `xml:"url"`
 }
 
-func mavenCentral(ctx context.Context) ([]gate.Source, error) {
+func mavenCentral(ctx context.Context) ([]downloadproxy.Source, error) {
 	return mavenMirror(ctx, mavenURL, "central", "*", "external:*")
 }
 
 // gradlePlugins asks Central first, as the portal itself sends most requests there.
-func gradlePlugins(ctx context.Context) ([]gate.Source, error) {
+func gradlePlugins(ctx context.Context) ([]downloadproxy.Source, error) {
 	central, err := mavenCentral(ctx)
 	if err != nil {
 		return nil, err
@@ -72,7 +72,7 @@ func gradlePlugins(ctx context.Context) ([]gate.Source, error) {
 }
 
 // mavenMirror returns the mirror that Maven's settings have for one of the names, or else the public registry.
-func mavenMirror(ctx context.Context, public string, names ...string) ([]gate.Source, error) {
+func mavenMirror(ctx context.Context, public string, names ...string) ([]downloadproxy.Source, error) {
 	settings, err := readMavenFiles()
 	if err != nil {
 		return nil, err
@@ -165,7 +165,7 @@ func (s *mavenFiles) authorization(id string) string {
 			}
 		}
 		if server.Name+server.Password != "" {
-			return gate.Basic(s.value(server.Name), s.value(server.Password))
+			return downloadproxy.Basic(s.value(server.Name), s.value(server.Password))
 		}
 	}
 	return ""

@@ -9,7 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 
-	"paxbank/client/grade/deps/gate"
+	"paxbank/client/grade/deps/downloadproxy"
 )
 
 // npmSettings prints npm's registries. No command of npm shows a login, so it calls the code by which npm finds one.
@@ -50,7 +50,7 @@ type npmRegistry struct {
 }
 
 // npmRegistries returns npm's registry, and then those of scopes.
-func npmRegistries(ctx context.Context) (list []gate.Source, err error) {
+func npmRegistries(ctx context.Context) (list []downloadproxy.Source, err error) {
 	registries, err := askNpm(ctx)
 	if errors.Is(err, exec.ErrNotFound) && !exists(inHome(".npmrc")) {
 		address := cmp.Or(os.Getenv("npm_config_registry"), os.Getenv("NPM_CONFIG_REGISTRY"), npmURL)

@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/grade/deps/gate"
+	"paxbank/client/grade/deps/downloadproxy"
 )
 
 // pipSettings has the lines of `pip config list`.
@@ -59,7 +59,7 @@ func (p pipSettings) get(key string) string {
 }
 
 // pythonIndexes returns the index of this machine, and then pip's further ones.
-func pythonIndexes(ctx context.Context) (list []gate.Source, err error) {
+func pythonIndexes(ctx context.Context) (list []downloadproxy.Source, err error) {
 	pip, err := askPip(ctx)
 	if err != nil {
 		return nil, err
@@ -85,7 +85,7 @@ const netrcByPython = `import base64, netrc, sys
 name, account, password = netrc.netrc(sys.argv[1]).authenticators(sys.argv[2])
 print("Basic", base64.b64encode(f"{name or account}:{password}".encode()).decode())`
 
-func (p pipSettings) sources(ctx context.Context, address string) ([]gate.Source, error) {
+func (p pipSettings) sources(ctx context.Context, address string) ([]downloadproxy.Source, error) {
 	identity, err := readSettings(p.get("client-cert"))
 	if err != nil {
 		return nil, err
@@ -130,9 +130,9 @@ func uvIndex() (string, error) {
 }
 
 // pypiFiles returns PyPI's own file server, or nothing beside a mirror, which names its own files.
-func pypiFiles(ctx context.Context, indexes sources) ([]gate.Source, error) {
+func pypiFiles(ctx context.Context, indexes sources) ([]downloadproxy.Source, error) {
 	list, err := indexes()
-	isPyPI := func(s gate.Source) bool { return isPublicRegistry(s.URL.String()) }
+	isPyPI := func(s downloadproxy.Source) bool { return isPublicRegistry(s.URL.String()) }
 	if err != nil || !slices.ContainsFunc(list, isPyPI) {
 		return nil, err
 	}

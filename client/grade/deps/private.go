@@ -18,7 +18,7 @@ const storeMode = 0o770
 // makeStore creates the store, and those of its parts that downloads go to.
 func makeStore(store string) error {
 	return errors.Join(os.MkdirAll(filepath.Dir(store), 0o775),
-		os.MkdirAll(filepath.Join(store, gateDir), storeMode), os.MkdirAll(filepath.Join(store, goPool), storeMode))
+		os.MkdirAll(filepath.Join(store, proxyDir), storeMode), os.MkdirAll(filepath.Join(store, goPool), storeMode))
 }
 
 // CloseStore closes the parts of a store to the users outside its group, and returns those that stay open. It leaves
@@ -27,7 +27,7 @@ func makeStore(store string) error {
 func CloseStore(store string) (open []string) {
 	entries, _ := os.ReadDir(store) // there may be none yet
 	for _, e := range entries {
-		isPart := slices.Contains([]string{gateDir, goPool}, e.Name()) || releasedLayer.MatchString(e.Name())
+		isPart := slices.Contains([]string{proxyDir, goPool}, e.Name()) || releasedLayer.MatchString(e.Name())
 		if dir := filepath.Join(store, e.Name()); isPart && disk.CloseToOthers(dir) != nil {
 			open = append(open, dir)
 		}

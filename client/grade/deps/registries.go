@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"paxbank/client/grade/deps/gate"
+	"paxbank/client/grade/deps/downloadproxy"
 )
 
 // The public registries. Builds ask for these, whichever mirror the machine has.
@@ -36,48 +36,48 @@ const maxExtraIndexes = 4
 // extraIndexURL is the name by which builds know one of them.
 func extraIndexURL(i int) string { return fmt.Sprintf("https://extra-index-%d.invalid/simple", i+1) }
 
-type sources = func() ([]gate.Source, error)
+type sources = func() ([]downloadproxy.Source, error)
 
 // registries returns all that builds may download from. The machine's settings are read when a build needs them.
-func registries(ctx context.Context, downloads, logins []string) []gate.Registry {
-	asking := func(read func(context.Context) ([]gate.Source, error)) sources {
-		return func() ([]gate.Source, error) {
+func registries(ctx context.Context, downloads, logins []string) []downloadproxy.Registry {
+	asking := func(read func(context.Context) ([]downloadproxy.Source, error)) sources {
+		return func() ([]downloadproxy.Source, error) {
 			list, err := read(ctx)
 			return withNamedLogins(list, logins), err
 		}
 	}
-	all := []gate.Registry{
-		{Protocol: gate.Go, URLs: []string{goURL}, Sources: asking(goProxies)},
-		{Protocol: gate.Npm, URLs: []string{npmURL, yarnURL}, Sources: asking(npmRegistries)},
-		{Protocol: gate.Maven, URLs: []string{mavenURL, "https://repo1.maven.org/maven2"}, Sources: asking(mavenCentral)},
-		{Protocol: gate.Maven, URLs: []string{pluginsURL}, Sources: asking(gradlePlugins)},
-		{Protocol: gate.Cargo, URLs: []string{cratesURL}, Sources: asking(func(context.Context) ([]gate.Source, error) { return cargoIndex() })},
+	all := []downloadproxy.Registry{
+		{Protocol: downloadproxy.Go, URLs: []string{goURL}, Sources: asking(goProxies)},
+		{Protocol: downloadproxy.Npm, URLs: []string{npmURL, yarnURL}, Sources: asking(npmRegistries)},
+		{Protocol: downloadproxy.Maven, URLs: []string{mavenURL, "https://repo1.maven.org/maven2"}, Sources: asking(mavenCentral)},
+		{Protocol: downloadproxy.Maven, URLs: []string{pluginsURL}, Sources: asking(gradlePlugins)},
+		{Protocol: downloadproxy.Cargo, URLs: []string{cratesURL}, Sources: asking(func(context.Context) ([]downloadproxy.Source, error) { return cargoIndex() })},
 	}
 	indexes, indexURLs := sync.OnceValues(asking(pythonIndexes)), []string{pypiURL}
 	for i := range maxExtraIndexes {
 		indexURLs = append(indexURLs, extraIndexURL(i))
 	}
 	for i, name := range indexURLs {
-		one := func() ([]gate.Source, error) {
+		one := func() ([]downloadproxy.Source, error) {
 			list, err := indexes()
 			return list[min(i, len(list)):min(i+1, len(list))], err
 		}
-		all = append(all, gate.Registry{Protocol: gate.PyPI, URLs: []string{name}, Sources: one})
+		all = append(all, downloadproxy.Registry{Protocol: downloadproxy.PyPI, URLs: []string{name}, Sources: one})
 	}
-	files := asking(func(ctx context.Context) ([]gate.Source, error) { return pypiFiles(ctx, indexes) })
-	all = append(all, gate.Registry{
-		Protocol: gate.Files, URLs: []string{pypiFilesURL}, Sources: files, Indexes: indexURLs,
+	files := asking(func(ctx context.Context) ([]downloadproxy.Source, error) { return pypiFiles(ctx, indexes) })
+	all = append(all, downloadproxy.Registry{
+		Protocol: downloadproxy.Files, URLs: []string{pypiFilesURL}, Sources: files, Indexes: indexURLs,
 	})
 	for _, address := range downloads {
-		itself := func() ([]gate.Source, error) { return downloadSource(address) }
-		all = append(all, gate.Registry{Protocol: gate.Other, URLs: []string{address}, Sources: itself})
+		itself := func() ([]downloadproxy.Source, error) { return downloadSource(address) }
+		all = append(all, downloadproxy.Registry{Protocol: downloadproxy.Other, URLs: []string{address}, Sources: itself})
 	}
 	return all
 }
 
 // withNamedLogins leaves a login only to the mirrors whose host the suite names. The machine's logins are a person's
 // own, and may read more than students should.
-func withNamedLogins(mirrors []gate.Source, hosts []string) []gate.Source {
+func withNamedLogins(mirrors []downloadproxy.Source, hosts []string) []downloadproxy.Source {
 	for i := range mirrors {
 		m := &mirrors[i]
 		hasCertificate := m.TLS != nil && m.TLS.Certificates != nil
@@ -99,7 +99,7 @@ func withNamedLogins(mirrors []gate.Source, hosts []string) []gate.Source {
 func (s *Supplier) extraIndexes() (urls []string) {
 	for i := range maxExtraIndexes {
 		url := extraIndexURL(i)
-		if s.gate.Recorded(url) || s.copy.usesPython() && s.gate.Offers(url) {
+		if s.proxy.Recorded(url) || s.copy.usesPython() && s.proxy.Offers(url) {
 			urls = append(urls, url)
 		}
 	}
@@ -108,7 +108,7 @@ func (s *Supplier) extraIndexes() (urls []string) {
 
 // CheckDownload says what is wrong with a URL that a suite names for builds.
 func CheckDownload(url string) error {
-	normal, err := gate.Normal(url)
+	normal, err := downloadproxy.Normal(url)
 	if err == nil && strings.Contains(normal, "?") {
 		return errors.New("it has a query")
 	}
@@ -117,7 +117,7 @@ func CheckDownload(url string) error {
 
 // downloadSource returns the source for a URL of `downloads`. ~/.netrc has a person's own logins, so it gives only the
 // password for a name that staff have written into the URL.
-func downloadSource(address string) ([]gate.Source, error) {
+func downloadSource(address string) ([]downloadproxy.Source, error) {
 	const loginSetting = "the suite's `downloads`, as https://NAME@HOST/ with the password in ~/.netrc"
 	source, err := mirror{url: address, setting: "downloads", loginSetting: loginSetting}.source()
 	if err != nil {
@@ -125,19 +125,19 @@ func downloadSource(address string) ([]gate.Source, error) {
 	}
 	u, _ := url.Parse(strings.TrimSpace(address)) // it is that of a source
 	if _, hasPassword := u.User.Password(); u.User.Username() == "" || hasPassword {
-		return []gate.Source{source}, nil
+		return []downloadproxy.Source{source}, nil
 	}
 	name, password, err := netrcLogin(source)
 	if name == u.User.Username() {
-		source.Authorization = gate.Basic(name, password)
+		source.Authorization = downloadproxy.Basic(name, password)
 	}
-	return []gate.Source{source}, err
+	return []downloadproxy.Source{source}, err
 }
 
 // goProxyEntry matches an entry of GOPROXY, and the separator after it.
 var goProxyEntry = regexp.MustCompile(`([^,|\s]+)\s*([,|]?)`)
 
-func goProxies(ctx context.Context) (list []gate.Source, err error) {
+func goProxies(ctx context.Context) (list []downloadproxy.Source, err error) {
 	configured, err := ask(ctx, "go", "env", "GOPROXY")
 	if err != nil {
 		return nil, unreadable("go env GOPROXY", err)

@@ -18,13 +18,13 @@ import (
 	"strings"
 	"sync"
 
-	"paxbank/client/grade/deps/gate"
+	"paxbank/client/grade/deps/downloadproxy"
 )
 
 // Releases up to 0.4.0 kept what each package manager had written, in directories such as npm-HASH. They do not
 // say whose they are, so their files serve every submission. The directories themselves stay as they are.
 
-// importedFile, in the store of the gates, lists the directories that have been imported.
+// importedFile, in the store of the proxies, lists the directories that have been imported.
 const importedFile = "imported.txt"
 
 // cratesDir, in the store, has the crates of such releases. They were kept unpacked, which no registry serves.
@@ -49,7 +49,7 @@ func importReleased(ctx context.Context, store string, progress func(string)) (f
 			layers = append(layers, e.Name())
 		}
 	}
-	mark, all := filepath.Join(store, gateDir, importedFile), strings.Join(layers, "\n")
+	mark, all := filepath.Join(store, proxyDir, importedFile), strings.Join(layers, "\n")
 	done, _ := os.ReadFile(mark)
 	if layers == nil || string(done) == all {
 		return layers != nil || done != nil, nil
@@ -76,7 +76,7 @@ type importer struct {
 
 func (im *importer) add(url, contentType string, content []byte) {
 	if im.err == nil {
-		im.err = gate.Import(filepath.Join(im.store, gateDir), url, contentType, content)
+		im.err = downloadproxy.Import(filepath.Join(im.store, proxyDir), url, contentType, content)
 	}
 }
 
@@ -178,7 +178,7 @@ func cachedByNpm(cache, integrity string) (content []byte, ok bool) {
 func (im *importer) wheels() {
 	pages := map[string]map[string]bool{}
 	im.each("pip-*/wheels", func(_, name string, content []byte) {
-		project, _ := gate.Distribution(name)
+		project, _ := downloadproxy.Distribution(name)
 		if pages[project] == nil {
 			pages[project] = map[string]bool{}
 		}
@@ -211,7 +211,7 @@ func (im *importer) crates() {
 
 // useImportedCrates points Cargo at the crates of an earlier release, unless the submission has or can get its own.
 func (s *Supplier) useImportedCrates() error {
-	if !exists(filepath.Join(s.Store, cratesDir)) || s.Fetch || s.gate.Recorded(cratesURL) {
+	if !exists(filepath.Join(s.Store, cratesDir)) || s.Fetch || s.proxy.Recorded(cratesURL) {
 		return nil
 	}
 	dir, err := s.show(cratesDir)

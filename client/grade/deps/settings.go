@@ -97,7 +97,7 @@ var certificateVariables = []string{
 	"CARGO_HTTP_CAINFO", "GIT_SSL_CAINFO", "npm_config_cafile",
 }
 
-// proxySettings lead the usual programs to the gate.
+// proxySettings lead the usual programs to the download proxy.
 func (s *Supplier) proxySettings() []string {
 	var env []string
 	for _, name := range []string{"HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy", "YARN_HTTP_PROXY", "YARN_HTTPS_PROXY"} {
@@ -110,9 +110,9 @@ func (s *Supplier) proxySettings() []string {
 	return append(env, "no_grpc_proxy=localhost,127.0.0.1,::1", "GOPROXY="+goURL, "GOSUMDB=off", "GOTOOLCHAIN=local")
 }
 
-// settings returns the variables of a step, which asks ownHosts without the gate.
+// settings returns the variables of a step, which asks ownHosts without the download proxy.
 func (s *Supplier) settings(ownHosts []string) []string {
-	// The gate itself waits for a busy registry, and tries a stalled download again.
+	// The download proxy itself waits for a busy registry, and tries a stalled download again.
 	seconds := int(s.Timeout.Seconds())
 	host, port, _ := net.SplitHostPort(s.outlet.Addr().String()) // it has both
 	java := fmt.Sprintf("-Dhttp.proxyHost=%[1]s -Dhttp.proxyPort=%[2]s -Dhttps.proxyHost=%[1]s -Dhttps.proxyPort=%[2]s"+
@@ -182,7 +182,7 @@ func (s *Supplier) offlineSettings() []string {
 }
 
 // mavenSettings has a mirror, so that one in the installation's settings does not take its place. Maven asks for
-// hundreds of files one by one, so it talks to the gate without TLS, and leaves the checksums to it.
+// hundreds of files one by one, so it talks to the download proxy without TLS, and leaves the checksums to it.
 const mavenSettings = `<settings>
   %s
   <mirrors><mirror><id>central</id><mirrorOf>central</mirrorOf><url>http://repo.maven.apache.org/maven2</url></mirror></mirrors>

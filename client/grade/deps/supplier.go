@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/grade/deps/gate"
+	"paxbank/client/grade/deps/downloadproxy"
 	"paxbank/client/support/sandbox"
 )
 
@@ -22,8 +22,8 @@ const (
 	maxRequests = 50_000
 )
 
-// gateDir, in the store, is the store of the gates.
-const gateDir = "gate"
+// proxyDir, in the store, is the store of the proxies.
+const proxyDir = "gate"
 
 // Request asks for the dependencies of one submission.
 type Request struct {
@@ -56,11 +56,11 @@ type Supplier struct {
 	// Environment is that of the last copy.
 	Environment Environment
 
-	gate        *gate.Gate // nil if builds have the machine's network
+	proxy       *downloadproxy.Proxy // nil if builds have the machine's network
 	outlet      *sandbox.Outlet
 	certificate *x509.Certificate
 	log         *lazyFile
-	// stocked: the gate may have something for the submission. Otherwise it only notes what builds ask for.
+	// stocked: the download proxy may have something for the submission. Otherwise it only notes what builds ask for.
 	stocked  bool
 	imported bool // the store has files of an earlier release
 	copy     *source
@@ -73,9 +73,9 @@ type Supplier struct {
 func Open(ctx context.Context, r Request) (*Supplier, error) {
 	r.Fetch = r.Fetch && r.Store != ""
 	s := &Supplier{Request: r, log: &lazyFile{name: r.Log}}
-	config := gate.Config{
+	config := downloadproxy.Config{
 		Owners: r.Owners, Fetch: r.Fetch, Registries: registries(ctx, r.Downloads, r.Logins), Log: s.log,
-		Limits: gate.Limits{Bytes: maxBytes, Requests: maxRequests, Time: r.Timeout},
+		Limits: downloadproxy.Limits{Bytes: maxBytes, Requests: maxRequests, Time: r.Timeout},
 	}
 	if r.Fetch {
 		if err := makeStore(r.Store); err != nil {
@@ -88,9 +88,9 @@ func Open(ctx context.Context, r Request) (*Supplier, error) {
 	}
 	if r.Store != "" {
 		CloseStore(r.Store) // the grader warns of what stays open
-		config.Store = filepath.Join(r.Store, gateDir)
+		config.Store = filepath.Join(r.Store, proxyDir)
 	}
-	g, err := gate.Open(ctx, config)
+	g, err := downloadproxy.Open(ctx, config)
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +98,7 @@ func Open(ctx context.Context, r Request) (*Supplier, error) {
 	if r.Policy.Mode == sandbox.None && !s.stocked {
 		return s, g.Close()
 	}
-	s.gate = g
+	s.proxy = g
 	s.outlet, err = r.Policy.NewOutlet()
 	if err == nil {
 		s.certificate, err = g.Serve(s.outlet)
@@ -109,10 +109,10 @@ func Open(ctx context.Context, r Request) (*Supplier, error) {
 	return s, nil
 }
 
-// Close ends the gate, and stores what the submission has got.
+// Close ends the download proxy, and stores what the submission has got.
 func (s *Supplier) Close() (err error) {
-	if s.gate != nil {
-		err = s.gate.Close()
+	if s.proxy != nil {
+		err = s.proxy.Close()
 	}
 	if s.outlet != nil {
 		err = errors.Join(err, s.outlet.Close())
@@ -133,10 +133,10 @@ func (s *Supplier) Prepare(ctx context.Context, work string) error {
 	if !s.stocked && s.copy.usesPython() {
 		s.Environment.Unfetched = cmp.Or(s.copy.neededPythonFiles()...)
 	}
-	if s.gate == nil {
+	if s.proxy == nil {
 		return nil
 	}
-	s.gate.ForgetMisses()
+	s.proxy.ForgetMisses()
 	if err := errors.Join(root.RemoveAll(privateDir), s.writeSettings(root), s.replaceWrappers()); err != nil {
 		return err
 	}
@@ -176,7 +176,7 @@ type Outcome struct {
 	// Took is its time without that of downloads.
 	Took time.Duration
 	// Misses are the URLs that it finally did not get, also if it has succeeded.
-	Misses []gate.Miss
+	Misses []downloadproxy.Miss
 }
 
 // Run runs the build in the copy. The step needs only Args, Log and Timeout, and may have Env.
@@ -195,31 +195,31 @@ func (s *Supplier) inCopy(ctx context.Context, step sandbox.Step, env []string) 
 func (s *Supplier) execute(ctx context.Context, step sandbox.Step) (Outcome, error) {
 	step.OwnNetwork, step.Outlet = true, s.outlet
 	step.Excused = func() time.Duration { return 0 }
-	if s.gate != nil {
-		step.Excused = s.gate.Waited
+	if s.proxy != nil {
+		step.Excused = s.proxy.Waited
 	}
 	start, excused := time.Now(), step.Excused()
 	end, err := sandbox.Execute(ctx, step)
 	o := Outcome{End: end, Took: max(time.Since(start)-(step.Excused()-excused), 0)}
-	if s.gate != nil {
-		o.Misses = s.gate.TakeMisses(end.Cause != sandbox.Succeeded)
+	if s.proxy != nil {
+		o.Misses = s.proxy.TakeMisses(end.Cause != sandbox.Succeeded)
 	}
 	return o, err
 }
 
 // Misses returns the URLs that the steps of the last copy finally did not get: Prepare, Run and Complete together.
-func (s *Supplier) Misses() []gate.Miss {
-	if s.gate == nil {
+func (s *Supplier) Misses() []downloadproxy.Miss {
+	if s.proxy == nil {
 		return nil
 	}
-	return s.gate.Misses()
+	return s.proxy.Misses()
 }
 
 // Renew gives a failed build fresh indexes, and reports whether any has changed.
-func (s *Supplier) Renew() bool { return s.gate != nil && s.gate.Renew() }
+func (s *Supplier) Renew() bool { return s.proxy != nil && s.proxy.Renew() }
 
 // HasNews reports whether the registries now give a better answer than an earlier build of the submission got.
-func (s *Supplier) HasNews() bool { return s.gate != nil && s.gate.HasNews() }
+func (s *Supplier) HasNews() bool { return s.proxy != nil && s.proxy.HasNews() }
 
 // step returns a step other than the build. It may run a project's code, so all share one time limit.
 func (s *Supplier) step(args []string) sandbox.Step {
@@ -247,10 +247,10 @@ func (s *Supplier) install(ctx context.Context, args ...string) (why string) {
 // renewForInstalling is Renew after a failed installation. A project may do without that, and then has to keep its
 // versions when it is graded again.
 func (s *Supplier) renewForInstalling() bool {
-	if s.gate.Repeats() {
-		return s.gate.RenewUnused()
+	if s.proxy.Repeats() {
+		return s.proxy.RenewUnused()
 	}
-	return s.gate.Renew()
+	return s.proxy.Renew()
 }
 
 func (s *Supplier) seeLog(o Outcome) string {
@@ -258,9 +258,9 @@ func (s *Supplier) seeLog(o Outcome) string {
 }
 
 // Lacked returns the miss that best explains a failure, or nil if the build may have got all that there is.
-func Lacked(misses []gate.Miss) *gate.Miss {
-	for _, reason := range []gate.Reason{gate.NotStored, gate.Failed, gate.OverLimit, gate.Refused} {
-		at := slices.IndexFunc(misses, func(m gate.Miss) bool { return m.Reason == reason })
+func Lacked(misses []downloadproxy.Miss) *downloadproxy.Miss {
+	for _, reason := range []downloadproxy.Reason{downloadproxy.NotStored, downloadproxy.Failed, downloadproxy.OverLimit, downloadproxy.Refused} {
+		at := slices.IndexFunc(misses, func(m downloadproxy.Miss) bool { return m.Reason == reason })
 		if at >= 0 {
 			return &misses[at]
 		}

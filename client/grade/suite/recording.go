@@ -11,7 +11,7 @@ import (
 	"paxbank/client/input/testset"
 )
 
-// A student may operate a recording. So it gets only what students may see.
+// A student may make a recording. So it gets only what students may see.
 
 // Public reports whether students see the commands of the section at once.
 func Public(s *Section) bool { return s.Visible() && s.Commands != CommandsHidden }

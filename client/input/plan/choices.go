@@ -112,7 +112,7 @@ func (p *Plan) Decide(q setting.Question) setting.Answer {
 // OfCourse returns what the course says, with the rules that the test set itself needs.
 func (p *Plan) OfCourse() setting.Source {
 	said := p.said.Course
-	// A recorded run and a recording set these fields themselves.
+	// A recorded run and describe set these fields themselves.
 	said.Order, said.Semantics, said.Fault, said.Delay = p.Order, p.Semantics, p.Fault, p.Rules.Delay
 	return said
 }

@@ -131,7 +131,7 @@ func explainDownReplica(e *evidence, known *theory, n *record.Node) []explanatio
 	return []explanation{explainReplica(e, known, n, off)}
 }
 
-// explainReplica returns the explanation of the errors, off, that one node has and its cluster has not. It first attempts
+// explainReplica returns the explanation of the errors, off, that one node has and its cluster has not. It first tries
 // the reasons that need no wrong transfer. If the node may not be to blame, it only says that the replicas differ.
 func explainReplica(e *evidence, known *theory, n *record.Node, off amountByItem) explanation {
 	if e.reportsTwoBalances[n.ID] {

@@ -13,7 +13,7 @@ import (
 //
 // Many course projects have a driver that reads these two lists from the test set and passes them to the nodes. An
 // adapter, which is a program in front of a student's node that translates paxbank's calls, takes the place of that
-// driver, so it asks paxbank for them. Nodes that do not ask get no liveListSender.
+// driver, so it asks paxbank for them. Nodes that do not ask get no list.
 type liveListSender struct {
 	nodes   *nodeStates
 	control *nodeControl

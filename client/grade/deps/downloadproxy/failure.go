@@ -1,4 +1,4 @@
-package gate
+package downloadproxy
 
 import (
 	"crypto/tls"
@@ -25,7 +25,7 @@ type failure struct {
 
 func (f *failure) Error() string { return f.why }
 
-// refusal is the gate's own no. It says "not found": a package manager then goes on to its next repository, where
+// refusal is the proxy's own no. It says "not found": a package manager then goes on to its next repository, where
 // any other status makes it give up, or try again for minutes.
 func refusal(reason Reason, format string, args ...any) *failure {
 	return &failure{reason: reason, why: fmt.Sprintf(format, args...), status: http.StatusNotFound}

@@ -1,4 +1,4 @@
-package gate
+package downloadproxy
 
 import (
 	"context"
@@ -7,7 +7,7 @@ import (
 )
 
 // answer returns the file for a request.
-func (g *Gate) answer(r request, w *watch) (answer, *failure) {
+func (g *Proxy) answer(r request, w *watch) (answer, *failure) {
 	a, isStored := g.stored(r)
 	if !isStored && !g.Fetch {
 		if g.identify(r.url).registry == nil {
@@ -40,7 +40,7 @@ func (g *Gate) answer(r request, w *watch) (answer, *failure) {
 
 // Claim reports whether the build would get a file from the store, and then records it as got. It is for a file
 // that reaches the build in another way. Unless content is nil, it has to be that of the file.
-func (g *Gate) Claim(url string, content []byte) bool {
+func (g *Proxy) Claim(url string, content []byte) bool {
 	normal, err := Normal(url)
 	if err != nil {
 		return false
@@ -59,7 +59,7 @@ func (g *Gate) Claim(url string, content []byte) bool {
 }
 
 // stored returns an answer that the submission gets also without Fetch.
-func (g *Gate) stored(r request) (answer, bool) {
+func (g *Proxy) stored(r request) (answer, bool) {
 	g.mu.Lock()
 	a, ok := g.record[r.key()]
 	g.mu.Unlock()
@@ -72,7 +72,7 @@ func (g *Gate) stored(r request) (answer, bool) {
 	return a, ok
 }
 
-func (g *Gate) imported(r request) (answer, bool) {
+func (g *Proxy) imported(r request) (answer, bool) {
 	to := g.identify(r.url)
 	if to.index && g.Fetch { // an imported index lists only what was imported
 		return answer{}, false
@@ -85,7 +85,7 @@ func (g *Gate) imported(r request) (answer, bool) {
 }
 
 // shared returns the answer that the class has for a route, if that is good.
-func (g *Gate) shared(r request, to route) (answer, bool) {
+func (g *Proxy) shared(r request, to route) (answer, bool) {
 	a, ok := g.store.lookUp(sharedDir, to.key(r))
 	canBeProven := a.Check == plausible && to.digest != digest{}
 	if ok && (a.Check == unchecked || canBeProven) {
@@ -95,7 +95,7 @@ func (g *Gate) shared(r request, to route) (answer, bool) {
 }
 
 // use makes an answer the submission's own.
-func (g *Gate) use(r request, a answer) {
+func (g *Proxy) use(r request, a answer) {
 	to := g.identify(r.url)
 	if to.registry == nil && a.From != "" { // asked for by the name of a mirror
 		to, _ = g.routeByMirror(r.url)
@@ -109,7 +109,7 @@ func (g *Gate) use(r request, a answer) {
 }
 
 // fetch returns the shared answer if that is good enough, or else the registry's.
-func (g *Gate) fetch(r request, w *watch, isGoodEnough func(answer) bool) (answer, *failure) {
+func (g *Proxy) fetch(r request, w *watch, isGoodEnough func(answer) bool) (answer, *failure) {
 	// This spares a classmate the reading of indexes.
 	if known := g.identify(r.url); known.registry != nil {
 		if a, ok := g.store.lookUp(sharedDir, known.key(r)); ok && a.Check == proven && isGoodEnough(a) {
@@ -141,7 +141,7 @@ func (g *Gate) fetch(r request, w *watch, isGoodEnough func(answer) bool) (answe
 	if isShared && isGoodEnough(shared) {
 		return shared, nil
 	}
-	a, f := (&download{gate: g, request: r, to: to, transfer: transfer}).run(ctx)
+	a, f := (&download{proxy: g, request: r, to: to, transfer: transfer}).run(ctx)
 	g.noteDownload(r, f)
 	// The class keeps its index, so that the versions of one submission do not depend on another.
 	if f != nil || a.Check == doubtful || isShared && to.index {
@@ -153,7 +153,7 @@ func (g *Gate) fetch(r request, w *watch, isGoodEnough func(answer) bool) (answe
 	return a, nil
 }
 
-func (g *Gate) noteDownload(r request, f *failure) {
+func (g *Proxy) noteDownload(r request, f *failure) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	isAnswered := f == nil || f == errAbsent
@@ -164,7 +164,7 @@ func (g *Gate) noteDownload(r request, f *failure) {
 }
 
 // hasFailed reports whether the last download for a request has failed.
-func (g *Gate) hasFailed(r request) bool {
+func (g *Proxy) hasFailed(r request) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.failed[r]

@@ -1,4 +1,4 @@
-package gate
+package downloadproxy
 
 import (
 	"encoding/json"
@@ -11,7 +11,7 @@ import (
 )
 
 // Builds take every mirror for PyPI, and ask it for things that few mirrors have: Poetry for JSON and for single
-// releases, and uv for files by PyPI's own URLs. The gate answers those from the mirror's index.
+// releases, and uv for files by PyPI's own URLs. The proxy answers those from the mirror's index.
 
 var (
 	// releaseURL matches PyPI's address, a project and a version.
@@ -32,7 +32,7 @@ func Distribution(filename string) (project, version string) {
 }
 
 // conversion returns the function that makes the answer to a request from an index, or nil if it needs none.
-func (g *Gate) conversion(r request, accept string) func() ([]byte, *failure) {
+func (g *Proxy) conversion(r request, accept string) func() ([]byte, *failure) {
 	takesOnlyJSON := r.accept == pypiJSON && !strings.Contains(accept, "html")
 	if takesOnlyJSON && g.identify(r.url).kind == pypiIndex {
 		return func() ([]byte, *failure) { return g.indexAsJSON(r.url) }
@@ -50,7 +50,7 @@ func (g *Gate) conversion(r request, accept string) func() ([]byte, *failure) {
 }
 
 // distributions returns the packages of an index whose file names are wanted, with absolute URLs.
-func (g *Gate) distributions(indexURL string, isWanted func(filename string) bool) ([]entry, *failure) {
+func (g *Proxy) distributions(indexURL string, isWanted func(filename string) bool) ([]entry, *failure) {
 	a, failed := g.answer(request{indexURL, pypiJSON}, new(watch))
 	if failed != nil {
 		return nil, failed
@@ -70,7 +70,7 @@ func (g *Gate) distributions(indexURL string, isWanted func(filename string) boo
 }
 
 // indexAsJSON returns an index in the form of PEP 691.
-func (g *Gate) indexAsJSON(indexURL string) ([]byte, *failure) {
+func (g *Proxy) indexAsJSON(indexURL string) ([]byte, *failure) {
 	files, f := g.distributions(indexURL, distributionName.MatchString)
 	if f != nil {
 		return nil, f
@@ -89,7 +89,7 @@ func (g *Gate) indexAsJSON(indexURL string) ([]byte, *failure) {
 }
 
 // release describes one version. It leaves the dependencies open, and Poetry then reads them from the files.
-func (g *Gate) release(indexURL, project, version string) ([]byte, *failure) {
+func (g *Proxy) release(indexURL, project, version string) ([]byte, *failure) {
 	entries, f := g.distributions(indexURL, func(filename string) bool {
 		_, of := Distribution(filename)
 		return of == version && path.Ext(filename) != ".egg"
@@ -129,7 +129,7 @@ func (g *Gate) release(indexURL, project, version string) ([]byte, *failure) {
 }
 
 // routeByFilename finds a file of PyPI's own server, as a lock file names it, in the indexes of the mirrors.
-func (g *Gate) routeByFilename(public route) (route, *failure) {
+func (g *Proxy) routeByFilename(public route) (route, *failure) {
 	asked, _ := url.PathUnescape(path.Base(public.rest)) // it is normal
 	filename := strings.TrimSuffix(asked, metadataSuffix)
 	project, _ := Distribution(filename)

@@ -1,4 +1,4 @@
-package gate
+package downloadproxy
 
 import (
 	"bytes"
@@ -13,7 +13,7 @@ import (
 )
 
 // isStale reports whether a stored answer has to be asked for again.
-func (g *Gate) isStale(r request, a answer) bool {
+func (g *Proxy) isStale(r request, a answer) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	switch {
@@ -31,8 +31,8 @@ func (g *Gate) isStale(r request, a answer) bool {
 func (a answer) mayDiffer() bool { return a.From != "" || a.Check != proven }
 
 // Renew asks the registries again for the stored answers that the build has used and that may differ. It reports
-// whether one has changed. From then on this gate uses no stored index. Other submissions keep theirs.
-func (g *Gate) Renew() (changed bool) {
+// whether one has changed. From then on this proxy uses no stored index. Other submissions keep theirs.
+func (g *Proxy) Renew() (changed bool) {
 	g.mu.Lock()
 	g.renewing = true
 	g.mu.Unlock()
@@ -41,7 +41,7 @@ func (g *Gate) Renew() (changed bool) {
 
 // RenewUnused is Renew for a submission that keeps the versions which it has. Of the indexes, it asks only for those
 // from which the submission has got no file.
-func (g *Gate) RenewUnused() (changed bool) {
+func (g *Proxy) RenewUnused() (changed bool) {
 	g.mu.Lock()
 	record := maps.Clone(g.record)
 	g.mu.Unlock()
@@ -56,7 +56,7 @@ func (g *Gate) RenewUnused() (changed bool) {
 	})
 }
 
-func (g *Gate) renew(isWanted func(request, answer) bool) bool {
+func (g *Proxy) renew(isWanted func(request, answer) bool) bool {
 	g.mu.Lock()
 	old := maps.Clone(g.used)
 	maps.DeleteFunc(old, func(r request, _ answer) bool { return g.fresh[r] || g.failed[r] })
@@ -80,7 +80,7 @@ func (g *Gate) renew(isWanted func(request, answer) bool) bool {
 }
 
 // HasNews asks again for what the record has as not found or as doubtful, and reports whether an answer has changed.
-func (g *Gate) HasNews() bool {
+func (g *Proxy) HasNews() bool {
 	g.mu.Lock()
 	record := maps.Clone(g.record)
 	g.mu.Unlock()
@@ -95,7 +95,7 @@ func (g *Gate) HasNews() bool {
 // Releases up to 0.5.0 stored answers without a check, and some with a login. Each is mended when it is next used.
 
 // mendRecorded checks an answer in the record of the submission. ok is false if it must not be used.
-func (g *Gate) mendRecorded(r request, old answer) (a answer, ok bool) {
+func (g *Proxy) mendRecorded(r request, old answer) (a answer, ok bool) {
 	to, f := g.route(r.url)
 	if f != nil { // the settings have changed since
 		to = g.identify(r.url)
@@ -109,7 +109,7 @@ func (g *Gate) mendRecorded(r request, old answer) (a answer, ok bool) {
 }
 
 // recheck treats a stored file as if it had just been downloaded. ok is false if it must not be used.
-func (g *Gate) recheck(r request, to route, old answer) (a answer, ok bool) {
+func (g *Proxy) recheck(r request, to route, old answer) (a answer, ok bool) {
 	if err := g.removeLogins(to, old); err != nil {
 		return old, false
 	}
@@ -135,7 +135,7 @@ func (g *Gate) recheck(r request, to route, old answer) (a answer, ok bool) {
 }
 
 // removeLogins rewrites a stored index that has any. The file keeps its name, which other records have too.
-func (g *Gate) removeLogins(to route, a answer) error {
+func (g *Proxy) removeLogins(to route, a answer) error {
 	f, err := os.Open(g.store.file(a))
 	if err != nil {
 		return err

@@ -1,4 +1,4 @@
-package gate
+package downloadproxy
 
 import (
 	"io"
@@ -68,7 +68,7 @@ func inScope(sources []Source, rest string) []Source {
 }
 
 // registryOf finds the registry that has a URL below one of its names. Of several, the longest name decides.
-func (g *Gate) registryOf(normal string) (r *Registry, rest string) {
+func (g *Proxy) registryOf(normal string) (r *Registry, rest string) {
 	for i := range g.Registries {
 		candidate := &g.Registries[i]
 		if r != nil && r.Protocol != candidate.Protocol {
@@ -84,7 +84,7 @@ func (g *Gate) registryOf(normal string) (r *Registry, rest string) {
 }
 
 // identify returns a route without locations, which takes neither the machine's settings nor an index.
-func (g *Gate) identify(normal string) route {
+func (g *Proxy) identify(normal string) route {
 	if r, rest := g.registryOf(normal); r != nil {
 		return r.route(rest, nil)
 	}
@@ -92,7 +92,7 @@ func (g *Gate) identify(normal string) route {
 }
 
 // route decides whether a URL may be fetched, and from where.
-func (g *Gate) route(normal string) (route, *failure) {
+func (g *Proxy) route(normal string) (route, *failure) {
 	to := g.identify(normal)
 	if to.registry != nil {
 		sources, err := to.registry.Sources()
@@ -118,7 +118,7 @@ func (g *Gate) route(normal string) (route, *failure) {
 }
 
 // routeByMirror permits the URLs of the sources themselves, since a lock file may name them.
-func (g *Gate) routeByMirror(normal string) (route, *failure) {
+func (g *Proxy) routeByMirror(normal string) (route, *failure) {
 	for i := range g.Registries {
 		sources, _ := g.Registries[i].Sources() // an error matters only to a request for that registry
 		for _, s := range sources {

@@ -1,4 +1,4 @@
-package gate
+package downloadproxy
 
 import (
 	"bytes"
@@ -22,7 +22,7 @@ import (
 // maxConnections is above what the package managers open at once.
 const maxConnections = 512
 
-// formats are the values of Accept that the gate sends, by what a build's own must contain. Without the second,
+// formats are the values of Accept that the proxy sends, by what a build's own must contain. Without the second,
 // npm's indexes are many times larger.
 var formats = [][2]string{
 	{pypiJSONType, pypiJSON},
@@ -35,21 +35,21 @@ const (
 	unknownType  = "application/octet-stream"
 )
 
-// proxy is the side of a gate that a build talks to.
-type proxy struct {
-	gate      *Gate
+// server is the side of a Proxy that a build talks to.
+type server struct {
+	proxy     *Proxy
 	authority *authority
 	server    *http.Server
 }
 
-// Serve answers the connections of a listener as an HTTP proxy, until the gate is closed. It closes the listener
+// Serve answers the connections of a listener as an HTTP proxy, until the proxy is closed. It closes the listener
 // then. Programs have to trust the certificate that it returns.
-func (g *Gate) Serve(l net.Listener) (*x509.Certificate, error) {
+func (g *Proxy) Serve(l net.Listener) (*x509.Certificate, error) {
 	a, err := newAuthority()
 	if err != nil {
 		return nil, err
 	}
-	p := &proxy{gate: g, authority: a}
+	p := &server{proxy: g, authority: a}
 	p.server = &http.Server{
 		Handler: p, MaxHeaderBytes: 64 << 10, ErrorLog: log.New(io.Discard, "", 0),
 		ConnContext: func(ctx context.Context, c net.Conn) context.Context { return context.WithValue(ctx, connKey{}, c) },
@@ -59,17 +59,17 @@ func (g *Gate) Serve(l net.Listener) (*x509.Certificate, error) {
 	return a.certificate, nil
 }
 
-func (p *proxy) serve(l net.Listener) { _ = p.server.Serve(l) } // it ends with the listener
+func (p *server) serve(l net.Listener) { _ = p.server.Serve(l) } // it ends with the listener
 
 type connKey struct{}
 
-// tunnel is a connection after CONNECT. It ends at the gate, which reads the requests in it.
+// tunnel is a connection after CONNECT. It ends at the proxy, which reads the requests in it.
 type tunnel struct {
 	net.Conn
 	origin string
 }
 
-func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (p *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	address := r.RequestURI
 	t, inTunnel := r.Context().Value(connKey{}).(*tunnel)
 	if inTunnel {
@@ -78,8 +78,8 @@ func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	normal, err := Normal(address)
 	normal = cmp.Or(normal, address[:min(len(address), maxURL)])
 	switch {
-	case !p.gate.admit():
-		p.refuse(w, normal, refusal(OverLimit, "this submission exceeds the limit of %d requests", p.gate.Limits.Requests))
+	case !p.proxy.admit():
+		p.refuse(w, normal, refusal(OverLimit, "this submission exceeds the limit of %d requests", p.proxy.Limits.Requests))
 	case r.Method == http.MethodConnect && !inTunnel:
 		p.connect(w, r)
 	case r.Method != http.MethodGet && r.Method != http.MethodHead:
@@ -101,20 +101,20 @@ func formatOf(r *http.Request) string {
 }
 
 // refuse answers a request that gets no file.
-func (p *proxy) refuse(w http.ResponseWriter, url string, f *failure) {
-	p.gate.note(url, f)
+func (p *server) refuse(w http.ResponseWriter, url string, f *failure) {
+	p.proxy.note(url, f)
 	if f.retryAfter > 0 {
 		w.Header().Set("Retry-After", strconv.Itoa(int(f.retryAfter.Seconds())))
-		p.gate.excuse(f.retryAfter)
+		p.proxy.excuse(f.retryAfter)
 	}
 	http.Error(w, "paxbank: "+f.why, f.status)
 }
 
-func (p *proxy) serveDownload(w http.ResponseWriter, r *http.Request, asked request) {
-	s := &stream{gate: p.gate, w: w, r: r, url: asked.url, sum: sha256.New()}
-	get := func() (answer, *failure) { return p.gate.answer(asked, &s.watch) }
+func (p *server) serveDownload(w http.ResponseWriter, r *http.Request, asked request) {
+	s := &stream{proxy: p.proxy, w: w, r: r, url: asked.url, sum: sha256.New()}
+	get := func() (answer, *failure) { return p.proxy.answer(asked, &s.watch) }
 	var converted []byte
-	if convert := p.gate.conversion(asked, r.Header.Get("Accept")); convert != nil {
+	if convert := p.proxy.conversion(asked, r.Header.Get("Accept")); convert != nil {
 		get = func() (a answer, f *failure) {
 			converted, f = convert()
 			return a, f
@@ -128,7 +128,7 @@ func (p *proxy) serveDownload(w http.ResponseWriter, r *http.Request, asked requ
 	case got.failure != nil:
 		p.refuse(w, asked.url, got.failure)
 	case converted != nil:
-		p.gate.misses.remove(asked.url)
+		p.proxy.misses.remove(asked.url)
 		w.Header().Set("Content-Type", pypiJSONType)
 		http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(converted))
 	default:
@@ -136,20 +136,20 @@ func (p *proxy) serveDownload(w http.ResponseWriter, r *http.Request, asked requ
 	}
 }
 
-func (p *proxy) serveFile(w http.ResponseWriter, r *http.Request, url string, a answer) {
-	f, err := os.Open(p.gate.store.file(a))
+func (p *server) serveFile(w http.ResponseWriter, r *http.Request, url string, a answer) {
+	f, err := os.Open(p.proxy.store.file(a))
 	if err != nil {
 		p.refuse(w, url, storeFailure(err))
 		return
 	}
 	defer f.Close()
-	p.gate.misses.remove(url)
+	p.proxy.misses.remove(url)
 	w.Header().Set("Content-Type", cmp.Or(a.Type, unknownType))
 	http.ServeContent(w, r, "", time.Time{}, f)
 }
 
 // connect accepts a tunnel to any host, so that the log can name the whole URL that is refused.
-func (p *proxy) connect(w http.ResponseWriter, r *http.Request) {
+func (p *server) connect(w http.ResponseWriter, r *http.Request) {
 	config, err := p.authority.configFor(r.URL.Hostname())
 	if err != nil {
 		p.refuse(w, r.URL.Host[:min(len(r.URL.Host), maxURL)], refusal(Refused, "it is no host name"))

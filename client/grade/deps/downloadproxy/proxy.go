@@ -1,4 +1,4 @@
-package gate
+package downloadproxy
 
 import (
 	"cmp"
@@ -14,9 +14,9 @@ import (
 	"time"
 )
 
-// Config describes the gate of one submission.
+// Config describes the proxy of one submission.
 type Config struct {
-	// Store is the directory of the store. With "", the gate has nothing and must not fetch.
+	// Store is the directory of the store. With "", the proxy has nothing and must not fetch.
 	Store string
 	// Owners are the names under which the submission's answers are recorded. The first that has one decides.
 	Owners []string
@@ -28,7 +28,7 @@ type Config struct {
 	Log io.Writer
 }
 
-// Limits apply to all the steps that use a gate together.
+// Limits apply to all the steps that use a proxy together.
 type Limits struct {
 	Bytes    int64 // that are downloaded
 	Requests int
@@ -37,8 +37,8 @@ type Limits struct {
 
 const parallelDownloads = 16
 
-// Gate answers the requests of one submission's build.
-type Gate struct {
+// Proxy answers the requests of one submission's build.
+type Proxy struct {
 	Config
 	store      store
 	transports transports
@@ -66,7 +66,7 @@ type Gate struct {
 	closed   bool
 }
 
-// request is all that the gate takes from a build.
+// request is all that the proxy takes from a build.
 type request struct {
 	url    string // normal
 	accept string // one of formats, or ""
@@ -74,9 +74,9 @@ type request struct {
 
 func (r request) key() string { return strings.TrimSpace(r.url + " " + r.accept) }
 
-// Open returns a gate, which has to be closed.
-func Open(ctx context.Context, c Config) (*Gate, error) {
-	g := &Gate{
+// Open returns a proxy, which has to be closed.
+func Open(ctx context.Context, c Config) (*Proxy, error) {
+	g := &Proxy{
 		Config: c, store: store(c.Store), pace: usualPace, slots: make(chan struct{}, parallelDownloads),
 		record: map[string]answer{}, used: map[request]answer{}, fresh: map[request]bool{}, failed: map[request]bool{},
 		logged: map[Reason]int{}, links: linkTable{store: store(c.Store), files: map[string]link{}},
@@ -100,7 +100,7 @@ func Open(ctx context.Context, c Config) (*Gate, error) {
 }
 
 // Close ends the downloads, and records the answers that the submission has got. It fails if the store has.
-func (g *Gate) Close() error {
+func (g *Proxy) Close() error {
 	g.mu.Lock()
 	g.closed = true
 	g.mu.Unlock()
@@ -125,8 +125,8 @@ func (g *Gate) Close() error {
 	return g.storeErr
 }
 
-// start runs a function for which Close waits. It reports false if the gate is closed.
-func (g *Gate) start(work func()) bool {
+// start runs a function for which Close waits. It reports false if the proxy is closed.
+func (g *Proxy) start(work func()) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if !g.closed {
@@ -136,20 +136,20 @@ func (g *Gate) start(work func()) bool {
 }
 
 // excuse counts the time for which a registry tells the build to wait as time of downloads.
-func (g *Gate) excuse(wait time.Duration) {
+func (g *Proxy) excuse(wait time.Duration) {
 	if wait <= g.Limits.Time-g.Waited() {
 		time.AfterFunc(wait, g.waiting.run())
 	}
 }
 
 // Waited returns for how long downloads have been in progress.
-func (g *Gate) Waited() time.Duration { return g.waiting.read() }
+func (g *Proxy) Waited() time.Duration { return g.waiting.read() }
 
 // Repeats reports whether the submission has fetched before, under each of its names.
-func (g *Gate) Repeats() bool { return !g.isNew }
+func (g *Proxy) Repeats() bool { return !g.isNew }
 
 // Recorded reports whether earlier builds of the submission have asked for a URL with a prefix.
-func (g *Gate) Recorded(prefix string) bool {
+func (g *Proxy) Recorded(prefix string) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for key := range g.record {
@@ -160,8 +160,8 @@ func (g *Gate) Recorded(prefix string) bool {
 	return false
 }
 
-// Offers reports whether the gate would fetch a URL of a registry.
-func (g *Gate) Offers(url string) bool {
+// Offers reports whether the proxy would fetch a URL of a registry.
+func (g *Proxy) Offers(url string) bool {
 	registry, _ := g.registryOf(url)
 	if !g.Fetch || registry == nil {
 		return false
@@ -170,9 +170,9 @@ func (g *Gate) Offers(url string) bool {
 	return err == nil && len(sources) > 0
 }
 
-// Servers returns the URLs of the sources from which the gate would fetch for a protocol, and those of the servers
+// Servers returns the URLs of the sources from which the proxy would fetch for a protocol, and those of the servers
 // that the submission has asked before.
-func (g *Gate) Servers(p Protocol) (servers []*url.URL) {
+func (g *Proxy) Servers(p Protocol) (servers []*url.URL) {
 	for _, registry := range g.Registries {
 		if registry.Protocol == p && g.Fetch {
 			sources, _ := registry.Sources() // an error matters only to a request for that registry
@@ -192,7 +192,7 @@ func (g *Gate) Servers(p Protocol) (servers []*url.URL) {
 }
 
 // admit counts a request, and reports whether it is within the limit.
-func (g *Gate) admit() bool {
+func (g *Proxy) admit() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.requests++

@@ -1,4 +1,4 @@
-package gate
+package downloadproxy
 
 import (
 	"crypto/sha1"
@@ -259,7 +259,7 @@ func TestDownloadsRecover(t *testing.T) {
 	}
 }
 
-func TestTheGateWaitsForMaven(t *testing.T) {
+func TestTheProxyWaitsForMaven(t *testing.T) {
 	c, busy := newClass(t, Maven), reply(429, "")
 	c.mirror.handle("/mirror/repo/a.pom", inTurn(busy, busy, busy, busy, ok("<project/>")))
 	c.mirror.handle("/mirror/repo/b.pom", reply(429, "", "Retry-After", "3600"))
@@ -354,7 +354,7 @@ func TestAStoreThatCannotBeWritten(t *testing.T) {
 	b.storeErr = nil // for the cleanup
 }
 
-func TestATokenInALinkStaysWithTheGate(t *testing.T) {
+func TestATokenInALinkStaysWithTheProxy(t *testing.T) {
 	c := newClass(t, PyPI)
 	c.mirror.serve("/mirror/repo/a/", `<a href="/files/a?token=hunter2#md5=1">`)
 	c.mirror.serve("/files/a", "package")

@@ -1,4 +1,4 @@
-package gate
+package downloadproxy
 
 import (
 	"bytes"
@@ -22,7 +22,7 @@ type check string
 
 const (
 	unchecked check = ""
-	// A doubtful file serves only the build that has asked for it, and is asked for again whenever the gate may fetch.
+	// A doubtful file serves only the build that has asked for it, and is asked for again whenever the proxy may fetch.
 	doubtful check = "doubtful"
 	// A plausible file has its length and is of its kind. It serves the class, and is asked for again if a build fails.
 	plausible check = "plausible"

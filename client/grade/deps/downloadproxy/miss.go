@@ -1,4 +1,4 @@
-package gate
+package downloadproxy
 
 import (
 	"cmp"
@@ -118,7 +118,7 @@ func (l *missList) clear() {
 
 // TakeMisses returns the misses of a step that has ended, without the URLs that a later request has got. If the step
 // has failed, a file that may be bad counts as a miss too, also one that an earlier step has got.
-func (g *Gate) TakeMisses(stepFailed bool) []Miss {
+func (g *Proxy) TakeMisses(stepFailed bool) []Miss {
 	if stepFailed {
 		for _, m := range g.doubts.all() {
 			g.note(m.URL, badAnswer("the file may be cut off or wrong"))
@@ -131,7 +131,7 @@ func (g *Gate) TakeMisses(stepFailed bool) []Miss {
 
 // forgetProbes drops the misses that the go command ignores. It asks for every prefix of a package's path, and takes
 // the longest that is a module. Some proxies answer the shorter ones with an error.
-func (g *Gate) forgetProbes() {
+func (g *Proxy) forgetProbes() {
 	for _, m := range g.misses.all() {
 		k := g.identify(m.URL).kind
 		module, _, _ := strings.Cut(m.URL, "/@")
@@ -141,7 +141,7 @@ func (g *Gate) forgetProbes() {
 	}
 }
 
-func (g *Gate) hasModuleBelow(module string) bool {
+func (g *Proxy) hasModuleBelow(module string) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for r, a := range g.used {
@@ -153,15 +153,15 @@ func (g *Gate) hasModuleBelow(module string) bool {
 }
 
 // Misses returns the misses since ForgetMisses, without the URLs that a later request has got.
-func (g *Gate) Misses() []Miss { return g.misses.all() }
+func (g *Proxy) Misses() []Miss { return g.misses.all() }
 
 // ForgetMisses begins another try of a build.
-func (g *Gate) ForgetMisses() {
+func (g *Proxy) ForgetMisses() {
 	g.misses.clear()
 	g.doubts.clear()
 }
 
-func (g *Gate) note(url string, f *failure) {
+func (g *Proxy) note(url string, f *failure) {
 	m := Miss{url, f.reason, f.why}
 	g.misses.add(m)
 	g.mu.Lock()

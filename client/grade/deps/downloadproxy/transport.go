@@ -1,4 +1,4 @@
-package gate
+package downloadproxy
 
 import (
 	"context"
@@ -17,7 +17,7 @@ import (
 
 const maxRedirects = 10
 
-// transports make the gate's own connections.
+// transports make the proxy's own connections.
 type transports struct {
 	// isPublic is that function; tests replace it.
 	isPublic func(netip.Addr) bool
@@ -88,7 +88,7 @@ func isPublic(a netip.Addr) bool {
 }
 
 // follow requests a URL and the redirects from it. Each request is built anew, so that no login travels along.
-func (g *Gate) follow(ctx context.Context, at location, header http.Header) (*http.Response, error) {
+func (g *Proxy) follow(ctx context.Context, at location, header http.Header) (*http.Response, error) {
 	address := at.url
 	for range maxRedirects {
 		request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
@@ -123,7 +123,7 @@ func (g *Gate) follow(ctx context.Context, at location, header http.Header) (*ht
 }
 
 // send makes one request on behalf of a source, to its own server or to another.
-func (g *Gate) send(request *http.Request, from Source) (*http.Response, error) {
+func (g *Proxy) send(request *http.Request, from Source) (*http.Response, error) {
 	key := transportKey{tls: from.TLS, isSource: from.serves(request.URL)}
 	if key.isSource && from.Authorization != "" && !from.Anonymous {
 		request.Header.Set("Authorization", from.Authorization)
@@ -149,7 +149,7 @@ func (g *Gate) send(request *http.Request, from Source) (*http.Response, error) 
 }
 
 // isListed reports whether staff have permitted a URL themselves.
-func (g *Gate) isListed(u *url.URL) bool {
+func (g *Proxy) isListed(u *url.URL) bool {
 	withoutQuery, _, _ := strings.Cut(u.String(), "?")
 	normal, _ := Normal(withoutQuery) // "" lies below nothing
 	registry, _ := g.registryOf(normal)

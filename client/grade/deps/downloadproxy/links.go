@@ -1,4 +1,4 @@
-package gate
+package downloadproxy
 
 import (
 	"net/url"

@@ -1,4 +1,4 @@
-package gate
+package downloadproxy
 
 import (
 	"bytes"
@@ -27,7 +27,7 @@ const streamInterval = 50 * time.Millisecond
 // stream passes a slow download on while it arrives. The last byte waits for the check, so no build takes a bad file
 // for a whole one. A stream goes on with another try of the download if that begins with the same bytes.
 type stream struct {
-	gate  *Gate
+	proxy *Proxy
 	w     http.ResponseWriter
 	r     *http.Request
 	url   string
@@ -54,7 +54,7 @@ var (
 // await streams until get has returned. ok is false if the request has ended before.
 func (s *stream) await(get func() (answer, *failure)) (got outcome, ok bool) {
 	done := make(chan outcome, 1)
-	started := s.gate.start(func() {
+	started := s.proxy.start(func() {
 		a, f := get()
 		done <- outcome{a, f}
 	})
@@ -71,21 +71,21 @@ func (s *stream) await(get func() (answer, *failure)) (got outcome, ok bool) {
 		case <-s.r.Context().Done():
 			panic(http.ErrAbortHandler)
 		case <-ticker.C:
-			if time.Since(asked) > s.gate.pace.hold && s.gate.waiting.isRunning() {
+			if time.Since(asked) > s.proxy.pace.hold && s.proxy.waiting.isRunning() {
 				s.noteSlow()
 				s.advance()
 			}
 		}
 	}
-	s.gate.misses.remove(s.url)
+	s.proxy.misses.remove(s.url)
 	return got, false
 }
 
-// noteSlow counts the URL as missed until it is delivered. A build that gives up may end before the gate hears of it.
+// noteSlow counts the URL as missed until it is delivered. A build that gives up may end before the proxy hears of it.
 func (s *stream) noteSlow() {
 	if !s.isSlow {
 		s.isSlow = true
-		s.gate.misses.add(Miss{s.url, Failed, errTooSlow.why})
+		s.proxy.misses.add(Miss{s.url, Failed, errTooSlow.why})
 	}
 }
 
@@ -96,7 +96,7 @@ func (s *stream) advance() {
 		return
 	}
 	p := transfer.part.Load()
-	if p == nil || time.Since(p.began) < s.gate.pace.hold {
+	if p == nil || time.Since(p.began) < s.proxy.pace.hold {
 		return
 	}
 	// In this way, Windows lets the download rename the open file.
@@ -131,7 +131,7 @@ func (s *stream) finish(got outcome) {
 	if got.failure != nil {
 		s.abort(got.failure)
 	}
-	f, err := os.Open(s.gate.store.file(got.answer))
+	f, err := os.Open(s.proxy.store.file(got.answer))
 	if err != nil {
 		s.abort(storeFailure(err))
 	}
@@ -140,7 +140,7 @@ func (s *stream) finish(got outcome) {
 		s.abort(errChanged)
 	}
 	s.compare(f)
-	s.gate.misses.remove(s.url)
+	s.proxy.misses.remove(s.url)
 	s.send(f, sizeOf(f))
 }
 
@@ -166,6 +166,6 @@ func (s *stream) send(f *os.File, end int64) {
 
 // abort breaks the connection, which is the one way to report a failure after the status. It does not return.
 func (s *stream) abort(f *failure) {
-	s.gate.note(s.url, f)
+	s.proxy.note(s.url, f)
 	panic(http.ErrAbortHandler)
 }

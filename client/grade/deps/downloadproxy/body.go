@@ -1,4 +1,4 @@
-package gate
+package downloadproxy
 
 import (
 	"cmp"
@@ -29,7 +29,7 @@ func (b *body) open(header http.Header) (*http.Response, error) {
 	stalled.status = http.StatusGatewayTimeout
 	attempt, cancel := context.WithCancelCause(b.ctx)
 	b.attempt, b.cancel, b.stall = attempt, cancel, time.AfterFunc(b.silence, func() { cancel(stalled) })
-	response, err := b.gate.follow(attempt, b.at, header)
+	response, err := b.proxy.follow(attempt, b.at, header)
 	if err != nil {
 		return nil, cmp.Or(context.Cause(attempt), err)
 	}

@@ -1,4 +1,4 @@
-package gate
+package downloadproxy
 
 import (
 	"context"
@@ -40,9 +40,9 @@ func (s *stopwatch) change(activities int) time.Duration {
 	return s.total
 }
 
-// transfer is a download in progress. The gates of a process share it, so that only one of them asks the registry.
+// transfer is a download in progress. The proxies of a process share it, so that only one of them asks the registry.
 type transfer struct {
-	gate  *Gate
+	proxy *Proxy
 	done  chan struct{}
 	part  atomic.Pointer[part]      // nil between tries
 	heard atomic.Pointer[time.Time] // when the last byte came
@@ -57,14 +57,14 @@ type watch = atomic.Pointer[transfer]
 var transfers sync.Map
 
 // beginTransfer waits for the end of other transfers of a name.
-func (g *Gate) beginTransfer(ctx context.Context, name string, w *watch) (mine *transfer, end func(), err error) {
-	mine = &transfer{gate: g, done: make(chan struct{})}
+func (g *Proxy) beginTransfer(ctx context.Context, name string, w *watch) (mine *transfer, end func(), err error) {
+	mine = &transfer{proxy: g, done: make(chan struct{})}
 	for ctx.Err() == nil {
 		mine.hear()
 		value, _ := transfers.LoadOrStore(name, mine)
 		current := value.(*transfer)
 		// A build that asks again after a silence has timed out, and expects a new connection.
-		isRetry := current.gate == g && time.Since(*current.heard.Load()) > g.pace.hold
+		isRetry := current.proxy == g && time.Since(*current.heard.Load()) > g.pace.hold
 		if current == mine || isRetry && transfers.CompareAndSwap(name, current, mine) {
 			w.Store(mine)
 			return mine, func() {

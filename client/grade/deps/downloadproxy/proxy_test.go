@@ -1,4 +1,4 @@
-package gate
+package downloadproxy
 
 import (
 	"crypto/sha1"
@@ -107,10 +107,10 @@ func only(sources ...Source) func() ([]Source, error) {
 	return func() ([]Source, error) { return sources, nil }
 }
 
-// build talks to a gate as a package manager does.
+// build talks to a proxy as a package manager does.
 type build struct {
 	testing.TB
-	*Gate
+	*Proxy
 	client *http.Client
 	log    *strings.Builder
 	end    func()
@@ -122,7 +122,7 @@ func (c *class) build(owner string, fetch bool) *build {
 	config.Owners, config.Fetch, config.Log = []string{owner}, fetch, b.log
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	b.must(err)
-	b.Gate, err = Open(c.Context(), config)
+	b.Proxy, err = Open(c.Context(), config)
 	b.must(err)
 	b.pace = c.pace
 	certificate, err := b.Serve(listener)

@@ -1,4 +1,4 @@
-package gate
+package downloadproxy
 
 import (
 	"cmp"
@@ -15,7 +15,7 @@ import (
 
 const (
 	downloadTries = 3
-	// maxRetryAfter is how long the gate itself waits for a busy registry. Not all package managers would.
+	// maxRetryAfter is how long the proxy itself waits for a busy registry. Not all package managers would.
 	maxRetryAfter = time.Minute
 )
 
@@ -27,7 +27,7 @@ type pace struct {
 	stall time.Duration
 	// hold is how long a file may take before it streams. Until then, a build sees nothing of a failed try.
 	hold time.Duration
-	// linger is how long a closed gate finishes downloads. A build may have read only their start, and needs that again.
+	// linger is how long a closed proxy finishes downloads. A build may have read only their start, and needs that again.
 	linger time.Duration
 }
 
@@ -35,7 +35,7 @@ var usualPace = pace{pause: time.Second, stall: 20 * time.Second, hold: 500 * ti
 
 // download gets one file into the store.
 type download struct {
-	gate     *Gate
+	proxy    *Proxy
 	request  request
 	to       route
 	transfer *transfer
@@ -65,7 +65,7 @@ func (d *download) run(ctx context.Context) (answer, *failure) {
 func (d *download) withRetries(ctx context.Context, at location) (answer, *failure) {
 	start := time.Now()
 	for try := 1; ; try++ {
-		a, err := d.try(ctx, at, time.Duration(try*try)*d.gate.pace.stall)
+		a, err := d.try(ctx, at, time.Duration(try*try)*d.proxy.pace.stall)
 		if a.Check == doubtful && d.to.protocol == Maven && try == 1 { // as Maven does after a wrong checksum
 			continue
 		}
@@ -73,7 +73,7 @@ func (d *download) withRetries(ctx context.Context, at location) (answer, *failu
 			return a, nil
 		}
 		f := failureOf(err, at.source)
-		pause := max(time.Duration(try)*d.gate.pace.pause, f.retryAfter)
+		pause := max(time.Duration(try)*d.proxy.pace.pause, f.retryAfter)
 		goesOn := try < downloadTries && d.mayRetry(ctx, f, pause)
 		if f.status == http.StatusTooManyRequests && d.isForMaven() {
 			f.status, goesOn = http.StatusServiceUnavailable, time.Since(start)+pause < mavenBackoff
@@ -89,8 +89,8 @@ func (d *download) withRetries(ctx context.Context, at location) (answer, *failu
 	}
 }
 
-// mavenBackoff is how long Maven itself keeps asking after a 429. The gate does that for it, and never passes it that
-// status: Maven 3.8 then saves a bad file, and would notice only by the checksums that builds leave to the gate.
+// mavenBackoff is how long Maven itself keeps asking after a 429. The proxy does that for it, and never passes it that
+// status: Maven 3.8 then saves a bad file, and would notice only by the checksums that builds leave to the proxy.
 const mavenBackoff = 3 * time.Minute
 
 // isForMaven reports whether Maven asks for Central. Unlike Gradle, it is set up to do so without TLS.
@@ -98,16 +98,16 @@ func (d *download) isForMaven() bool {
 	return d.to.protocol == Maven && strings.HasPrefix(d.request.url, "http://")
 }
 
-// mayRetry reports whether the gate tries again after a pause, and does not leave that to the build.
+// mayRetry reports whether the proxy tries again after a pause, and does not leave that to the build.
 func (d *download) mayRetry(ctx context.Context, f *failure, pause time.Duration) bool {
 	longest := maxRetryAfter
 	if d.to.protocol == Other { // an unknown program asks, whose timeout may be short
-		longest = downloadTries * d.gate.pace.pause
+		longest = downloadTries * d.proxy.pace.pause
 	}
 	if deadline, ok := ctx.Deadline(); ok {
 		longest = min(longest, time.Until(deadline))
 	}
-	buildRetries := d.gate.hasFailed(d.request) && f.retryAfter == 0 && f.status != http.StatusGatewayTimeout
+	buildRetries := d.proxy.hasFailed(d.request) && f.retryAfter == 0 && f.status != http.StatusGatewayTimeout
 	return f.temporary && pause <= longest && !buildRetries
 }
 
@@ -119,7 +119,7 @@ func (d *download) try(ctx context.Context, at location, silence time.Duration) 
 		b.close()
 		d.transfer.part.Store(nil)
 		if err != nil && failureOf(err, at.source).temporary { // not the submission's fault
-			d.gate.bytesLeft.Add(d.received)
+			d.proxy.bytesLeft.Add(d.received)
 		}
 	}()
 	response, err := b.open(d.header())
@@ -133,7 +133,7 @@ func (d *download) try(ctx context.Context, at location, silence time.Duration) 
 	if d.to.index {
 		a.From, _, _ = strings.Cut(d.to.secrets.hide(response.Request.URL.String()), "?")
 	}
-	a.Hash, err = d.gate.store.add(func(f *os.File) error {
+	a.Hash, err = d.proxy.store.add(func(f *os.File) error {
 		if err := d.receive(f, response, b, a.Type); err != nil {
 			return err
 		}
@@ -187,9 +187,9 @@ func (d *download) checksum(ctx context.Context, at location, response *http.Res
 	if sum := response.Header.Get("X-Checksum-Sha1"); sum != "" {
 		return hexDigest("sha1", sum)
 	}
-	ctx, cancel := context.WithTimeout(ctx, d.gate.pace.stall)
+	ctx, cancel := context.WithTimeout(ctx, d.proxy.pace.stall)
 	defer cancel()
-	beside, err := d.gate.follow(ctx, location{at.url + ".sha1", at.source}, http.Header{})
+	beside, err := d.proxy.follow(ctx, location{at.url + ".sha1", at.source}, http.Header{})
 	if err != nil {
 		return digest{}
 	}
@@ -208,9 +208,9 @@ type counted struct {
 func (c counted) Read(p []byte) (int, error) {
 	n, err := c.Reader.Read(p)
 	c.received += int64(n)
-	if c.gate.bytesLeft.Add(-int64(n)) < 0 {
+	if c.proxy.bytesLeft.Add(-int64(n)) < 0 {
 		const why = "the downloads of this submission exceed the limit of %d MiB; put large files into the suite's `provide`"
-		return 0, refusal(OverLimit, why, c.gate.Limits.Bytes>>20)
+		return 0, refusal(OverLimit, why, c.proxy.Limits.Bytes>>20)
 	}
 	return n, err
 }
