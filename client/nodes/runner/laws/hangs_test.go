@@ -114,7 +114,7 @@ func TestACallThatHangsIsShown(t *testing.T) {
 		t.Fatalf("shown: %+v", shown)
 	}
 	if set.Stall == nil || set.Stall.Awaited != awaited || !set.Stall.Hung || !set.Stall.Nodes[0].HasStatus() {
-		t.Errorf("the record has %+v", set.Stall)
+		t.Errorf("the record has %+v; problems: %+v", set.Stall, set.Problems)
 	}
 
 	if set, _ = x.watch(t, 4*time.Second); set.Stall == nil || set.Ended > 10*time.Second {

@@ -297,6 +297,7 @@ func (n *modelNode) Database(_ *pb.DatabaseRequest, out pb.Inspect_DatabaseServe
 	leave()
 	if n.bank.databaseHangs && n.id == "n2" {
 		<-out.Context().Done()
+		return out.Context().Err() // an answer would race with the deadline
 	}
 	return out.Send(&pb.DatabaseReply{Items: items})
 }
