@@ -44,7 +44,8 @@ func without(counts map[string]uint64, transfers int) map[string]float64 {
 // END, and two requests with their replies between the leaders. A deferred follower
 // of the coordinator gets P and C together. One of the participant gets P alone,
 // because C follows later there, and only the other side has an END, which carries
-// the commit index.
+// the commit index. One P needs no COMMIT, because the ACCEPT of its C comes within
+// CommitNotifyDelay.
 func TestCostsOfSingleTransfer(t *testing.T) {
 	const transfers = 4
 	for _, nodes := range []int{1, 2, 3, 5, 7} {
@@ -55,11 +56,11 @@ func TestCostsOfSingleTransfer(t *testing.T) {
 				}
 				s := measure(t, ScaleOptions{Clusters: clusters, Nodes: nodes, CrossPercent: cross, Alone: transfers, Together: 4})
 				l := s.Alone
-				logged, catchUps, notified := 1.0, 1.0, 0.0
+				logged, catchUps, notified, carried := 1.0, 1.0, 0.0, 0.0
 				messages, entries := map[string]float64{}, map[string]float64{"intra applied": 1}
 				latency, wantDelays, wantSyncs := l.Intra, 2, 1
 				if cross > 0 {
-					logged, catchUps, notified = 5, 4, 1
+					logged, catchUps, notified, carried = 5, 4, 1, 1
 					entries = map[string]float64{"coordinator P prepared": 1, "coordinator C applied": 1, "END applied": 1,
 						"participant P prepared": 1, "participant C applied": 1}
 					for _, name := range []string{"Prepare", "PrepareReply", "Commit", "CommitReply"} {
@@ -72,7 +73,7 @@ func TestCostsOfSingleTransfer(t *testing.T) {
 				if nodes > 1 {
 					messages["ACCEPT"] = logged*active + catchUps*deferred
 					messages["ACCEPTED"] = messages["ACCEPT"]
-					messages["COMMIT"] = logged*active + notified*deferred
+					messages["COMMIT"] = (logged-carried)*active + notified*deferred
 					wantDelays += 2 * wantSyncs // to a follower and back, for every entry that is waited for
 				}
 				name := fmt.Sprintf("%d clusters of %d nodes, %d %% across", clusters, nodes, cross)
