@@ -182,8 +182,8 @@ func TestConsolesCannotTellHiddenCommands(t *testing.T) {
 
 // fixedTexts are the texts of a run that paxbank takes from its own lists.
 var fixedTexts = []string{
-	"Finding.Name", "Found.Title", "Check.Check", "Try.Verdict", "SetRun.Verdict", "Gap.Kind", "Gap.What", "Gap.Remedy",
-	"OtherAttempt.Name", "OtherAttempt.Why", "Try.Reason",
+	"Finding.Name", "Found.Title", "Check.Check", "Attempt.Verdict", "SetRun.Verdict", "Gap.Kind", "Gap.What", "Gap.Remedy",
+	"OtherAttempt.Name", "OtherAttempt.Why", "Attempt.Reason",
 }
 
 // tell fills a value at random, with the secret in every text that is not fixed. So it covers new fields too.
@@ -196,7 +196,7 @@ func tell(v reflect.Value, field, secret string, r *rand.Rand) {
 	case reflect.Bool:
 		v.SetBool(r.IntN(2) == 0)
 	case reflect.Pointer:
-		if field != "Try.Set" && r.IntN(2) == 0 {
+		if field != "Attempt.Set" && r.IntN(2) == 0 {
 			v.Set(reflect.New(v.Type().Elem()))
 			tell(v.Elem(), field, secret, r)
 		}

@@ -41,7 +41,7 @@ func (v *view) filesWithLogins() (found []string) {
 }
 
 // hideLogins returns what has to be masked for the files with logins. Maven ends if its settings exist and cannot be
-// read. So their whole directory is masked, and again has what is to be shown of it all the same.
+// read. So their whole directory is masked. The result again lists the other files there, which stay visible.
 func hideLogins(files, private []string) (masked, again []string) {
 	for _, file := range files {
 		masked = append(masked, file)
