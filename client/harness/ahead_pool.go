@@ -204,12 +204,17 @@ func (p *workerPool) renew(ctx context.Context, w *worker) {
 
 // waitAndStopExtraWorkers lets the running sets finish, and then stops all workers but the first. The pool may grow
 // again later. If a job has panicked, this function panics once the workers have stopped.
-func (p *workerPool) waitAndStopExtraWorkers() {
+func (p *workerPool) waitAndStopExtraWorkers() { p.waitAndStopFrom(1) }
+
+// waitAndStopFrom lets the running sets finish, and then stops the workers from a position on, all at once.
+func (p *workerPool) waitAndStopFrom(position int) {
 	p.jobs.waitForAll()
 
 	var stopping sync.WaitGroup
-	for _, w := range p.workers[1:] {
-		w.nodes.bankOutput.hold() // the user need not see these nodes stop
+	for _, w := range p.workers[position:] {
+		if w != p.first() {
+			w.nodes.bankOutput.hold() // the user need not see these nodes stop
+		}
 		stopping.Go(w.nodes.stopBank)
 	}
 	stopping.Wait()
@@ -224,6 +229,13 @@ func (p *workerPool) cancelAndDisable() {
 	p.disabled = true
 	p.jobs.cancelAll()
 	p.waitAndStopExtraWorkers()
+}
+
+// close is cancelAndDisable for the end of the run, and also stops the nodes of the first worker.
+func (p *workerPool) close() {
+	p.disabled = true
+	p.jobs.cancelAll()
+	p.waitAndStopFrom(0)
 }
 
 // mergeLogs appends the logs of all extra workers to the logs of the first, which leaves one file for each node. All

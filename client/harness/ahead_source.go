@@ -2,7 +2,6 @@ package harness
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -208,7 +207,10 @@ func (s *aheadSource) noteCounted(a *attempt) {
 
 // abandonRemainingSets cancels the sets that were started before their turn, and stores the finished ones as results
 // that do not count.
-func (s *aheadSource) abandonRemainingSets() { s.discardSetsAhead(discardedAtEarlyEnd) }
+func (s *aheadSource) abandonRemainingSets() {
+	s.pool.close() // the run is over, and to stop all nodes at once is quicker
+	s.discardSetsAhead(discardedAtEarlyEnd)
+}
 
 // discardSetsAhead cancels the sets that are running in the pool, and stores the finished ones as results that do not
 // count, with a reason. The pool stays disabled for the rest of the run.
@@ -240,9 +242,9 @@ func (s *aheadSource) handleBreakdown(failure error, position int, runEndsAnyway
 
 // close stops all copies of the bank, and merges their logs into one file for each node.
 func (s *aheadSource) close() (err error) {
-	// This is deferred because cancelAndDisable passes on the panic of a job.
-	defer func() { err = errors.Join(s.original.close(), s.pool.mergeLogs()) }()
+	// This is deferred because the pool passes on the panic of a job.
+	defer func() { err = s.pool.mergeLogs() }()
 
-	s.pool.cancelAndDisable()
+	s.pool.close()
 	return nil
 }

@@ -35,12 +35,12 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 	defer func() { err = errors.Join(err, source.close()) }()
 
 	err = loop.run(ctx)
-	source.abandonRemainingSets()
-
-	res = parts.results.result
 	if err != nil {
 		parts.disk.CheckDisk() // a full disk may be why the nodes did not start
 	}
+	source.abandonRemainingSets()
+
+	res = parts.results.result
 	if full, ok := errors.AsType[*launch.FullDiskError](context.Cause(ctx)); ok {
 		parts.results.writeErrReturned = true // the final files may not fit either
 		return res, full
