@@ -62,9 +62,13 @@ func (m method) text() string {
 func (m method) bank() string {
 	s := &m.results[0].Settings
 	changes := slices.ContainsFunc(m.varied, func(flag string) bool { return sweepable[flag].sets == theBank })
-	size := fmt.Sprintf("The bank had %s in %s and %s items with a balance of %s each",
+	return "The bank had " + s.bankForReaders() + " each" + when(changes, " at the first value") + enclosed(", and ", s.whatRan(), "")
+}
+
+// bankForReaders describes the size of the bank. Unlike the stored setting, it groups the digits of large numbers.
+func (s *Settings) bankForReaders() string {
+	return fmt.Sprintf("%s in %s and %s items with a balance of %s",
 		textfmt.Count(s.Nodes, "node"), textfmt.Count(s.Clusters, "cluster"), textfmt.Thousands(s.Items), textfmt.Thousands(s.InitialBalance))
-	return size + when(changes, " at the first value") + enclosed(", and ", s.whatRan(), "")
 }
 
 // whatRan names the program of the nodes, without the flag or the file that has chosen it.

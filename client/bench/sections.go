@@ -199,17 +199,17 @@ func (s *section) tooFewRemark() string {
 			lacking = append(lacking, p)
 		}
 	}
-	return tooFewFor(lacking, "")
+	return tooFewFor(lacking)
 }
 
-// tooFewFor says how many operations some percentiles need, which are missing under a load.
-func tooFewFor(lacking []statistic, under string) string {
+// tooFewFor says how many operations some percentiles need, which are missing.
+func tooFewFor(lacking []statistic) string {
 	var needs []string
 	for _, p := range lacking {
 		samples := math.Round(100 * minSamplesBeyond / (100 - p.percentile))
 		needs = append(needs, p.name+" needs "+textfmt.Number(samples))
 	}
-	return when(needs != nil, "A percentile is left out if too few operations committed"+under+": "+strings.Join(needs, ", ")+".")
+	return when(needs != nil, "A percentile is left out if too few operations committed: "+strings.Join(needs, ", ")+".")
 }
 
 // ofShownRun names the run that a table is about, if there are several.

@@ -61,7 +61,9 @@ func (s *sweep) pressure() string {
 
 // common returns the setting without the load, and without what the sweep varies.
 func (s *sweep) common() setting.Description {
-	common := s.Points[0].Result.Settings.setting()
+	first := &s.Points[0].Result.Settings
+	common := first.setting()
+	common.Bank = first.bankForReaders()
 	common.Load = ""
 	if s.varies("delay") {
 		common.Delay = ""

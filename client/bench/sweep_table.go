@@ -68,8 +68,8 @@ func (s *sweep) figures() section {
 	t.Advice = cmp.Or(when(hasTwoLoads && lacking != nil, longerLightAdvice(results...)), queueing.advice)
 	t.Remark = paragraphs(
 		reported.note,
-		when(hasTwoLoads && slices.ContainsFunc(columns, isUnderFullLoad), "A latency under the full load includes time in queues."),
-		tooFewFor(lacking, reported.under),
+		when(hasTwoLoads && slices.ContainsFunc(columns, isUnderFullLoad), fullP99Note),
+		tooFewFor(lacking),
 		when(hasTwoLoads, csvNote),
 		queueing.fact,
 		when(len(having(s.Points, reported.figures[0])) < len(s.Points), "A row without figures has its reason below."),
@@ -92,6 +92,8 @@ func loadCell(p sweepPoint) string {
 	inFlight := min(slots, cmp.Or(t.Transactions, slots))
 	return textfmt.Number(cmp.Or(t.TargetPerS, float64(inFlight)))
 }
+
+const fullP99Note = "p99 is that of the full load, with its time in queues, because the light load had too few operations for it."
 
 // latencyColumns returns the latencies of the table, and the statistics for which some points have too few operations.
 // If that holds for the p99 of the light load, the full load has more, and gives the column.
