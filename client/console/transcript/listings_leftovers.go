@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// An item that a listing lacks is unchanged only if all of the listing was understood. What is left over of its lines
-// is part of the line pattern of that conclusion, so a calibration can show that it is harmless:
+// An item that a listing lacks is unchanged only if all of the listing was understood. Such an item gets a line pattern too,
+// which includes the words that were not understood. A calibration can then show that these words are harmless:
 //
 //	n1: {21: 8}         missing
 //	n1: {21: 8, ...}    missing beside ...
