@@ -102,13 +102,15 @@ func (m method) load() string {
 func terms(tables []section, results ...*Result) string {
 	isClosed := slices.ContainsFunc(results, func(r *Result) bool { return r.Settings.TargetPerS == 0 })
 	isSkewed := slices.ContainsFunc(results, func(r *Result) bool { return r.Settings.Skew > 0 })
+	hasThresholds := slices.ContainsFunc(results, func(r *Result) bool { return len(r.Thresholds) > 0 })
 	hasPassed := slices.ContainsFunc(results, func(r *Result) bool { return r.Verdict == Pass })
 	return "Throughput is the number of operations that committed in a second. " +
 		"Latency is the time until such an operation was answered" + enclosed(": ", percentileTerms(tables), "") + "." +
 		when(isClosed, " An operation is in flight from when it is sent until it is answered.") +
 		when(isSkewed, " With a skew (zipf) of 0, all items are used equally; with 0.99, a few items get most operations.") +
 		when(toReport(results...) == &underLightLoad, " Each run under this full load was followed by a light load, of one operation at a time.") +
-		when(hasPassed, ` The verdict "pass" says that the balances were right and any thresholds were met, not how reliable the figures are.`)
+		when(hasPassed, ` The verdict "pass" says that the balances were right`+when(hasThresholds, " and the thresholds were met")+
+			", not how reliable the figures are.")
 }
 
 // percentileTerms defines the percentiles that some tables have.

@@ -163,7 +163,7 @@ func beside(verdict string, cautions []string) []string {
 
 func busyRemark(inRuns string, percent float64) remark {
 	return remark{
-		fmt.Sprintf("The machine was busy%s: other programs used up to %g %% of its processors. The figures are unreliable.", inRuns, percent),
+		fmt.Sprintf("The machine was busy%s: other programs used up to %g %% of its processors. Figures from that time are unreliable.", inRuns, percent),
 		"Measure again when it is idle.",
 	}
 }

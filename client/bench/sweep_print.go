@@ -100,7 +100,7 @@ func (s *sweep) afterVerdict() string {
 	crashed := slices.ContainsFunc(s.results(), func(r *Result) bool { return r.Crashed != nil })
 	measured := slices.DeleteFunc(slices.Clone(s.Points), func(p sweepPoint) bool { return p.Result.Verdict != Pass })
 	return enclosed(" (", strings.Join(beside(s.verdict(), s.cautions()), ", "), ")") +
-		": " + when(crashed, "a node crashed, ") + fmt.Sprintf("%d of %d values measured", len(measured), s.size())
+		": " + when(crashed, "a node crashed, ") + fmt.Sprintf("%d of %d rows measured", len(measured), s.size())
 }
 
 // locateLogs makes the paths of logs in a text about a point count from the directory of the sweep.
@@ -156,7 +156,7 @@ func (s *sweep) results() (all []*Result) {
 
 const (
 	queueFootnote = "* Mostly time in a queue, not the time that one operation alone takes."
-	passNote      = "After each run that passed, paxbank checked the balances, and they were right."
+	passNote      = "The balances were checked, and were right in all rows that passed."
 	// csvNote is for a sweep with two loads, whose sweep.csv begins with other latencies than its table.
 	csvNote = "In sweep.csv, the columns that begin with light are for the light load. " +
 		"Its other latencies are for the full load, and so are longer."
@@ -190,7 +190,7 @@ func (s *sweep) remarks() (all []remark) {
 	}
 
 	if busy > 0 {
-		all = append(all, busyRemark("", busy))
+		all = append(all, busyRemark(s.inBusyRows(), busy))
 	}
 	if last := s.Points[len(s.Points)-1].Result; s.Stopped != last.Stopped {
 		all = append(all, remark{fact: enclosed("Stopped early: ", s.Stopped, "")})
@@ -246,4 +246,10 @@ func (r *Result) intervalCells(quantities []quantity) (cells []string) {
 		cells = append(cells, optional(r.median(q), tenths), optional(interval.Low, tenths), optional(interval.High, tenths))
 	}
 	return cells
+}
+
+// inBusyRows continues "The machine was busy", unless it was so in all rows.
+func (s *sweep) inBusyRows() string {
+	wasIdle := func(r *Result) bool { runs, _ := r.busyRuns(); return runs == 0 }
+	return when(slices.ContainsFunc(s.results(), wasIdle), " in the rows that say so")
 }

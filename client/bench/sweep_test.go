@@ -234,7 +234,7 @@ func TestSweepNamesAMissedThresholdInNarrowTables(t *testing.T) {
 	if !strings.Contains(text, "Every row: machine busy.") || strings.Count(written(t, s.markdown), "machine busy |") != 4 {
 		t.Errorf("the rows do not name the busy machine:\n%s", text)
 	}
-	if !strings.HasSuffix(text, "fail (threshold missed): 4 of 4 values measured\n") || strings.Contains(text, `"pass"`) {
+	if !strings.HasSuffix(text, "fail (threshold missed): 4 of 4 rows measured\n") || strings.Contains(text, `"pass"`) {
 		t.Error(text)
 	}
 	for line := range strings.SplitSeq(text, "\n") {
