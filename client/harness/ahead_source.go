@@ -156,6 +156,7 @@ func (s *aheadSource) collect(ctx context.Context, w *worker, a *attempt, nodesW
 
 	// The set before has damaged these nodes, so this set could not even begin. It will get other nodes.
 	if isError[*earlierDamageError](a.failure) {
+		s.output.noteEarlierDamage(a.record.Set.Number)
 		w.nodes.stopBank()
 		return
 	}

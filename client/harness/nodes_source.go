@@ -81,6 +81,7 @@ func (s *nodeSource) attemptOrRetryOnNewNodes(ctx context.Context, position int)
 		return a, nil
 	}
 
+	s.userOutput.noteEarlierDamage(a.record.Set.Number)
 	s.stopBank()
 	if err := s.startBank(ctx, position); err != nil {
 		return nil, err

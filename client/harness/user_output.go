@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"fmt"
 	"sync"
 	"time"
 )
@@ -36,6 +37,12 @@ func (u *userOutput) noticeOnce(text string) {
 	if _, shown := u.shownNotices.Load(text); !shown {
 		u.notice(text)
 	}
+}
+
+// noteEarlierDamage says why a set has not begun. Crashes on the screen would otherwise seem to belong to that set,
+// which may pass.
+func (u *userOutput) noteEarlierDamage(set int) {
+	u.notice(fmt.Sprintf("An earlier set has damaged the nodes, so set %d gets new ones.", set))
 }
 
 // bankOutput passes the messages of one copy of the bank on to the user. While that copy runs a set before its turn,
