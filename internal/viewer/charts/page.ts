@@ -16,13 +16,24 @@ const colours = ['--now', '--before'];
 const nines = (percentile: number): number => -Math.log10(1 - percentile / 100);
 const marks = [50, 90, 99, 99.9, 99.99, 99.999, 99.9999];
 
-/** A percentile without the samples that have too few operations for it. */
+/** A percentile whose line bridges the samples that have too few operations for it, but not those beside an outage. */
 function line(s: Series, p: Percentile): Pick<Line, 'x' | 'y' | 'exact'> {
   const x: number[] = [], y: (number | null)[] = [];
+  let lacking: number[] = [];
+  const endLacking = (): void => {
+    if (lacking.some(i => s.committed[i] === 0)) {
+      for (const i of lacking) { x.push(s.times[i]!); y.push(null); }
+    }
+    lacking = [];
+  };
   s.times.forEach((t, i) => {
     const v = p.values[i] ?? null;
-    if (v !== null || s.committed[i] === 0) { x.push(t); y.push(v); }
+    if (v === null) { lacking.push(i); return; }
+    endLacking();
+    x.push(t);
+    y.push(v);
   });
+  endLacking();
   return {x, y, exact: {x: s.times, y: p.values}};
 }
 
