@@ -112,7 +112,7 @@ func (s *Section) runAgain() string {
 	var sets []string
 	text := "repeated because the machine was busy"
 	for i := range s.Sets {
-		if set := &s.Sets[i]; len(set.Earlier) > 0 {
+		if set := &s.Sets[i]; len(set.Earlier) > 0 && !set.Skipped {
 			if slices.ContainsFunc(set.Earlier, func(t record.Attempt) bool { return t.Reason != "" }) {
 				text = "repeated"
 			}

@@ -464,7 +464,7 @@ func (s *GradedSet) headline() string {
 	if s.Repeat > 0 {
 		text += fmt.Sprintf(" in run %d", s.Repeat)
 	}
-	if n := len(s.Earlier); n > 0 {
+	if n := len(s.Earlier); n > 0 && !s.Skipped {
 		text += fmt.Sprintf(" (attempt %d)", n+1)
 	}
 	if passedWithoutFault(&s.SetVerdict) {
