@@ -237,6 +237,9 @@ func (c *comparison) settings() string {
 	if before.Program == "" { // older versions stored only the command of the nodes
 		now.Program = ""
 	}
+	if mayBeOneMachine(before.Host, now.Host) {
+		now.Host = before.Host
+	}
 	for _, s := range []*Settings{&before, &now} {
 		if s.Delay == (course.Delay{}).String() { // unlike none, it costs the time of the proxy
 			s.Delay = "none, but messages pass through paxbank's proxy"

@@ -163,6 +163,7 @@ func (r *Result) restore(dir string) error {
 		}
 	}
 	r.Settings.Groups = cmp.Or(r.Settings.Groups, workload.GroupsIn(r.Settings.Mix)) // older results lack the field
+	r.Settings.Host = inPresentWords(r.Settings.Host)
 	r.wasRead = true
 	r.summarise()
 	return nil
