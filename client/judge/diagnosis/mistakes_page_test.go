@@ -6,7 +6,6 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
-	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -17,9 +16,7 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the names of mistakes in the docs, and the explanations of the scenarios")
 
-const mistakesHeading = "\n## Names of mistakes\n\n"
-
-// TestPageOfMistakes checks that the page on formats ends with each name of mistakes.go and its meaning. With -update
+// TestPageOfMistakes checks that the page on formats ends with each name of mistakes.go. With -update
 // it writes that list.
 func TestPageOfMistakes(t *testing.T) {
 	const path = "../../../docs/reference/run-formats.md"
@@ -29,12 +26,9 @@ func TestPageOfMistakes(t *testing.T) {
 	}
 
 	page := testenv.ReadFile(t, path)
-	formats, _, _ := strings.Cut(page, mistakesHeading)
-	want := formats + mistakesHeading
-	titles := titlesIn(catalogue)
-	for _, name := range slices.Sorted(maps.Keys(titles)) {
-		want += "- `" + name + "`: " + strings.Join(titles[name], "; or ") + "\n"
-	}
+	const endOfLead = "that each mistake breaks.\n\n"
+	lead, _, _ := strings.Cut(page, endOfLead)
+	want := lead + endOfLead + "`" + strings.Join(namesIn(catalogue), "`, `") + "`\n"
 
 	if *update {
 		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
@@ -45,23 +39,14 @@ func TestPageOfMistakes(t *testing.T) {
 	}
 }
 
-// titlesIn returns the titles of a file's mistakes by their names. In each mistake, the title follows the name.
-func titlesIn(file *ast.File) map[string][]string {
-	titles := map[string][]string{}
-	name := ""
+// namesIn returns the names of a file's mistakes, sorted and each once.
+func namesIn(file *ast.File) (names []string) {
 	for node := range ast.Preorder(file) {
-		field, ok := node.(*ast.KeyValueExpr)
-		if !ok {
-			continue
-		}
-		switch field.Key.(*ast.Ident).Name {
-		case "name":
-			name = textOf(field.Value)
-		case "title":
-			titles[name] = append(titles[name], textOf(field.Value))
+		if field, ok := node.(*ast.KeyValueExpr); ok && field.Key.(*ast.Ident).Name == "name" {
+			names = append(names, textOf(field.Value))
 		}
 	}
-	return titles
+	return slices.Compact(slices.Sorted(slices.Values(names)))
 }
 
 // textOf returns the value of a string literal, or of one of the names that two mistakes share.
