@@ -175,7 +175,7 @@ func TestEveryEndingOfBenchHasOneVerdict(t *testing.T) {
 		},
 		"sweep":             {flags: fakeBankFlags + "--sweep read=0,50"},
 		"wrong sweep":       {prepare: (*benchProject).losesMoney, flags: fakeBankFlags + "--sweep read=0,50", code: 1},
-		"interrupted sweep": {prepare: func(p *benchProject) { p.interruptAt(12) }, flags: fakeBankFlags + "--sweep skew=0,0.5", code: 130, says: "1 of 2 values"},
+		"interrupted sweep": {prepare: func(p *benchProject) { p.interruptAt(12) }, flags: fakeBankFlags + "--sweep skew=0,0.5", code: 130, says: "1 of 2 rows"},
 		"stored, met":       {prepare: stored, flags: "--compare fast --compare a-bit-slower --threshold throughput>=-10%", folder: "compare"},
 		"stored, missed":    {prepare: stored, flags: "--compare fast --compare slow --threshold throughput>=-10%", code: 1, folder: "compare"},
 		"stored, noise":     {prepare: stored, flags: "--compare fast --compare a-bit-slower --threshold throughput>=-0.1%", code: 2, folder: "compare"},
