@@ -106,7 +106,8 @@ func TestDelayThatCannotBeUsed(t *testing.T) {
 func TestResultsNameTheDelay(t *testing.T) {
 	before, now := resultOf(answered(workload.Intra, 1, 1)), resultOf(answered(workload.Intra, 1, 1))
 	now.Settings.Delay = "20ms"
-	for i, write := range []func(io.Writer) error{now.print, now.json, now.csv, now.goBench} {
+	text := func(w io.Writer) error { return now.print(w, nil) }
+	for i, write := range []func(io.Writer) error{text, now.json, now.csv, now.goBench} {
 		var out strings.Builder
 		if err := write(&out); err != nil || !strings.Contains(out.String(), "20ms") {
 			t.Errorf("file %d: %v\n%s", i, err, &out)

@@ -26,10 +26,11 @@ const (
 	histogramFile = "latency.hlog"
 )
 
-// files returns those of a result. The two reports compare it with before, if that is not nil.
+// files returns those of a result. The text and the two reports compare it with before, if that is not nil.
 func (r *Result) files(before *Result) []file {
 	all := []file{
-		{"performance.csv", r.csv}, {seriesFile, r.seriesCSV}, {"bench.txt", r.print}, {benchPlotFile, r.plot},
+		{"performance.csv", r.csv}, {seriesFile, r.seriesCSV}, {benchPlotFile, r.plot},
+		{"bench.txt", func(w io.Writer) error { return r.print(w, before) }},
 		{PageFile, func(w io.Writer) error { return r.page(w, before) }}, {resultFile, r.json},
 		{MarkdownFile, func(w io.Writer) error { return r.markdown(w, before) }}, {junitFile, r.junit},
 	}

@@ -71,17 +71,21 @@ func (s *Settings) bankForReaders() string {
 		textfmt.Count(s.Nodes, "node"), textfmt.Count(s.Clusters, "cluster"), textfmt.Thousands(s.Items), textfmt.Thousands(s.InitialBalance))
 }
 
-// whatRan names the program of the nodes, without the flag or the file that has chosen it.
+// whatRan says what the nodes were.
 func (s *Settings) whatRan() string {
 	if s.wasAttached() {
 		return "its nodes were already running"
 	}
 
-	program := s.setting().Program
+	return enclosed(`each node ran "`, s.bareProgram(), `"`)
+}
+
+// bareProgram returns the program of the nodes without the flag or the file that has chosen it.
+func (s *Settings) bareProgram() string {
 	if source := strings.LastIndex(s.Program, " ("); source > 0 && s.NodeCommand != "" {
-		program = s.Program[:source]
+		return s.Program[:source]
 	}
-	return enclosed(`each node ran "`, program, `"`)
+	return s.setting().Program
 }
 
 func (m method) load() string {
@@ -108,9 +112,27 @@ func terms(tables []section, results ...*Result) string {
 		"Latency is the time until such an operation was answered" + enclosed(": ", percentileTerms(tables), "") + "." +
 		when(isClosed, " An operation is in flight from when it is sent until it is answered.") +
 		when(isSkewed, " With a skew (zipf) of 0, all items are used equally; with 0.99, a few items get most operations.") +
-		when(toReport(results...) == &underLightLoad, " Each run under this full load was followed by a light load, of one operation at a time.") +
+		when(toReport(results...) == &underLightLoad, " Each run under this full load was followed by a light load: one operation at a time"+lightLength(results)+".") +
 		when(hasPassed, ` The verdict "pass" says that the balances were right`+when(hasThresholds, " and the thresholds were met")+
 			", not how reliable the figures are.")
+}
+
+// lightLength continues a sentence with how long the light loads of some results have lasted.
+func lightLength(results []*Result) string {
+	var seconds []float64
+	for _, r := range results {
+		for _, run := range r.Runs {
+			if light := run.light(); light.Seconds > 0 {
+				seconds = append(seconds, light.Seconds)
+			}
+		}
+	}
+	if seconds == nil {
+		return ""
+	}
+
+	shortest, longest := slices.Min(seconds), slices.Max(seconds)
+	return fmt.Sprintf(", for %g", shortest) + textfmt.If(longest > shortest, " to %g", longest) + " s"
 }
 
 // percentileTerms defines the percentiles that some tables have.

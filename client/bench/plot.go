@@ -156,6 +156,10 @@ func (s *sweep) caption(points []sweepPoint) []string {
 	wasBusy := func(r *Result) bool { runs, _ := r.busyRuns(); return runs > 0 }
 	hasIntervals := func(r *Result) bool { return len(r.Runs) >= minRepetitions }
 	missing := s.size() - len(points)
+	first := &s.Points[0].Result.Settings
+	common := s.common()
+	common.Program = first.bareProgram()
+	hasLightLoad := toReport(s.results()...) == &underLightLoad
 
 	return nonEmpty([]string{
 		when(s.variesLoad(), "Labels: "+sweepable[s.Flag].label()+"."),
@@ -165,7 +169,7 @@ func (s *sweep) caption(points []sweepPoint) []string {
 		when(slices.ContainsFunc(points, s.queued), queueFootnote),
 		when(some(wasBusy), "The machine was busy, so the figures are unreliable."),
 		when(missing > 0, fmt.Sprintf("%d of %d values are not drawn.", missing, s.size())),
-		s.common().String() + ". Load: " + s.workload() + ". Each point is " + s.Points[0].Result.Settings.length() +
-			". Machine: " + orUnknown(s.Points[0].Result.Settings.Host) + ".",
+		common.String() + ". Load: " + s.workload() + ". Each point is " + first.length() +
+			when(hasLightLoad, ", and then a light load"+lightLength(s.results())) + ". Machine: " + orUnknown(first.Host) + ".",
 	})
 }

@@ -12,11 +12,11 @@ import (
 	"paxbank/client/support/textfmt"
 )
 
-// print writes the settings and the result as tables.
-func (r *Result) print(w io.Writer) error {
+// print writes the settings and the result as tables, and compares it with an earlier one, if there is one.
+func (r *Result) print(w io.Writer, before *Result) error {
 	p := &printer{w: w}
 	p.table("", settingsHeader, r.Settings.rows())
-	r.printResult(p, nil, allStatistics)
+	r.printResult(p, before, allStatistics)
 	return p.err
 }
 

@@ -76,7 +76,7 @@ func sample() *Result {
 
 func TestGolden(t *testing.T) {
 	r := sample()
-	golden(t, "bench.txt", r.print)
+	golden(t, "bench.txt", func(w io.Writer) error { return r.print(w, nil) })
 	golden(t, "performance.csv", r.csv)
 	golden(t, "bench.json", r.json)
 	// Without the lines that depend on the machine.

@@ -64,11 +64,12 @@ func (s *sweep) figures() section {
 	}
 
 	hasTwoLoads := reported == &underLightLoad
+	hasFullP99 := hasTwoLoads && slices.ContainsFunc(columns, isUnderFullLoad)
 	queueing := results[0].Settings.queueRemark(!hasTwoLoads)
-	t.Advice = cmp.Or(when(hasTwoLoads && lacking != nil, longerLightAdvice(results...)), queueing.advice)
+	t.Advice = cmp.Or(when(hasTwoLoads && (lacking != nil || hasFullP99), longerLightAdvice(results...)), queueing.advice)
 	t.Remark = paragraphs(
 		reported.note,
-		when(hasTwoLoads && slices.ContainsFunc(columns, isUnderFullLoad), fullP99Note),
+		when(hasFullP99, fullP99Note),
 		tooFewFor(lacking),
 		when(hasTwoLoads, csvNote),
 		queueing.fact,
@@ -93,22 +94,22 @@ func loadCell(p sweepPoint) string {
 	return textfmt.Number(cmp.Or(t.TargetPerS, float64(inFlight)))
 }
 
-const fullP99Note = "p99 is that of the full load, with its time in queues, because the light load had too few operations for it."
+const fullP99Note = "p99 is that of the full load, with its time in queues, because a light load lacked the 1,000 operations for it."
 
-// latencyColumns returns the latencies of the table, and the statistics for which some points have too few operations.
-// If that holds for the p99 of the light load, the full load has more, and gives the column.
+// latencyColumns returns the latencies of the table, and the statistics whose columns have empty cells. If the light
+// load has too few operations for a p99, the full load has more, and gives that column.
 func (s *sweep) latencyColumns() (columns []quantity, lacking []statistic) {
 	figures := toReport(s.results()...).figures
 	measured := having(s.Points, figures[0])
 	for _, q := range figures {
 		known := len(having(measured, q))
-		if known < len(measured) {
-			lacking = append(lacking, q.statistic)
-		}
 		if full := fullLatency(q.statistic); q.statistic.name == statP99.name && len(having(measured, full)) > known {
 			q = full
 		}
 		columns = append(columns, q)
+		if len(having(measured, q)) < len(measured) {
+			lacking = append(lacking, q.statistic)
+		}
 	}
 	return columns, lacking
 }
