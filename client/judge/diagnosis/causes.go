@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"regexp"
 	"slices"
 
 	"paxbank/client/judge/examine"
@@ -165,8 +166,14 @@ func atMost(causes []result.Cause, limit int) []result.Cause {
 
 // cause returns a cause that names the mistake, with its evidence and the positions of the checks that it explains.
 func (m *mistake) cause(evidence string, checks []int) result.Cause {
-	return result.Cause{Name: m.name, Title: m.title, Rule: m.requirement, Evidence: evidence, Checks: checks}
+	return result.Cause{Name: m.name, Title: m.title, Rule: m.requirement, Evidence: onOneLine(evidence), Checks: checks}
 }
+
+// lineBreak matches the end of a line, with the indentation of the next one.
+var lineBreak = regexp.MustCompile(`\n\s*`)
+
+// onOneLine joins the lines of a text, such as an error that quotes a node's exception.
+func onOneLine(text string) string { return lineBreak.ReplaceAllString(text, " ") }
 
 // isOneOf reports whether a cause has the name of one of some mistakes.
 func isOneOf(c *result.Cause, mistakes ...*mistake) bool {
