@@ -152,3 +152,33 @@ func TestTheLastTryOfARefusedCommandGetsItsAnswer(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLastWaitsWithKeptBalances(t *testing.T) {
+	afterATransfer := func(commands ...string) []drawnSet {
+		return slices.Concat(oneSet("(3, 4, 2)"), oneSet(commands...))
+	}
+	electsIn := func(election time.Duration) *trial {
+		return &trial{sets: afterATransfer("F(c1.leader)", "(4, 2, 11)"), pace: pace{election: election, queue: 9 * time.Second}}
+	}
+	abortsSlowly := func(bank locking) *trial {
+		bank.abortsAtLock, bank.voteTimeout, bank.offers = true, time.Second, everythingOptional
+		return &trial{sets: afterATransfer("(4, 13, 11)", "(13, 14, 1)"), habits: habits{locking: &bank}, pace: pace{queue: 3 * time.Second}}
+	}
+
+	for name, c := range map[string]struct {
+		bank *trial
+		want result.Verdict
+	}{
+		"a leader comes late":        {electsIn(40 * time.Second), result.Pass},
+		"no leader comes":            {electsIn(time.Hour), result.Fail},
+		"slow answers":               {abortsSlowly(locking{}), result.Pass},
+		"slow aborts at a lost lock": {abortsSlowly(locking{mistake: keepsReceiverLocked}), result.Fail},
+	} {
+		c.bank.kept, c.bank.rules, c.bank.slow = true, setting.Lenient, true
+		second := c.bank.run(t)[1]
+		verdict := judge.Judge(&second, nil)
+		if verdict.Verdict != c.want || second.StartBalance(4) != 12 {
+			t.Errorf("%s: item 4 began with %d: %s", name, second.StartBalance(4), c.bank.report(verdict))
+		}
+	}
+}
