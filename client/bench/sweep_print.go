@@ -158,8 +158,8 @@ const (
 	queueFootnote = "* Mostly time in a queue, not the time that one operation alone takes."
 	passNote      = "The balances were checked, and were right in all rows that passed."
 	// csvNote is for a sweep with two loads, whose sweep.csv begins with other latencies than its table.
-	csvNote = "In sweep.csv, the columns that begin with light are for the light load. " +
-		"Its other latencies are for the full load, and so are longer."
+	csvNote = "paxbank has also written the file sweep.csv. Its columns light_... have the latencies of the light load, " +
+		"and its other columns have the longer ones of the full load."
 )
 
 // queued reports whether the latency of a point is mostly queueing.

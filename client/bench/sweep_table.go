@@ -94,7 +94,8 @@ func loadCell(p sweepPoint) string {
 	return textfmt.Number(cmp.Or(t.TargetPerS, float64(inFlight)))
 }
 
-const fullP99Note = "p99 is that of the full load, with its time in queues, because a light load lacked the 1,000 operations for it."
+const fullP99Note = "A p99 needs 1,000 operations, and the light load had fewer in at least one row. " +
+	"So the table gives the p99 of the full load, which includes time in queues."
 
 // latencyColumns returns the latencies of the table, and the statistics whose columns have empty cells. If the light
 // load has too few operations for a p99, the full load has more, and gives that column.
