@@ -41,7 +41,7 @@ func (s *sweep) method() method {
 	return m
 }
 
-const atSearchedLoad = "at the load for which a search had found the highest throughput"
+const atSearchedLoad = "with as many in flight as had given the highest throughput in short trials"
 
 func (m method) varies(flag string) bool { return slices.Contains(m.varied, flag) }
 

@@ -42,7 +42,7 @@ func (s *sweep) pressure() string {
 	t := &s.Points[0].Result.Settings
 	switch {
 	case s.searched():
-		return "at the load with the highest throughput"
+		return "with as many in flight as gave the highest throughput"
 	case s.varies("rate"):
 		return ""
 	case slices.ContainsFunc(s.results(), func(r *Result) bool { return r.fullLoad().chosen }):
