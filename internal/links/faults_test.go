@@ -39,8 +39,8 @@ var meetings = []struct{ name, steps string }{
 	{"a hold that is released", "call request hold answer end held release OK"},
 	{"a failure behind a hold", "call request hold fail answer end over recover release UNAVAILABLE"},
 	{"a hold that is dropped", "call request hold answer end held drop UNAVAILABLE"},
-	{"a cut of a call", "call request cut answer heal UNAVAILABLE"},
-	{"a cut of a stream", "open accept send receive answer answered cut answer heal UNAVAILABLE"},
+	{"a cut of a call", "call request cut answer heal UNAVAILABLE reconnected"},
+	{"a cut of a stream", "open accept send receive answer answered cut answer heal UNAVAILABLE reconnected"},
 	{"a kill", "call request answer answered kill UNAVAILABLE"},
 }
 
@@ -128,6 +128,8 @@ func (m *meeting) step(step string) (err error) {
 			return errors.New("the caller got " + got)
 		}
 		return err
+	case "reconnected":
+		return m.callUntilReconnected()
 
 	// The server.
 	case "accept":
@@ -198,6 +200,26 @@ func (m *meeting) step(step string) (err error) {
 		return errors.New("there is no such step")
 	}
 	return err
+}
+
+// callUntilReconnected makes calls until one is served. A caller may report the end of a broken connection before its
+// channel knows of it, and then still puts the next call on that connection.
+func (m *meeting) callUntilReconnected() error {
+	timeout := time.After(testTimeout)
+	for {
+		m.caller.do("call")
+		select {
+		case m.call = <-m.calls:
+			m.run("receive answer end OK")
+			return nil
+		case got := <-m.caller.statuses:
+			if got != "UNAVAILABLE" {
+				return errors.New("the caller got " + got)
+			}
+		case <-timeout:
+			return errTimeout
+		}
+	}
 }
 
 func (m *meeting) connections() int {
