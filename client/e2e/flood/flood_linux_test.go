@@ -67,6 +67,10 @@ func measured(t *testing.T, taken func(pid int) int64, args ...string) (output s
 // wait reports is no use: it counts what this process had when it forked.
 func highWater(pid int) int64 { return statusBytes(pid, "VmHWM:") }
 
+// allocated is the memory of a process without the pages of its program file. How many of those count as resident
+// depends on the file system and its cache, and varies by half of the file.
+func allocated(pid int) int64 { return statusBytes(pid, "RssAnon:") }
+
 func statusBytes(pid int, field string) int64 {
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
@@ -231,7 +235,7 @@ func TestMemoryOfCheck(t *testing.T) {
 	testenv.Long(t)
 	const (
 		size = 3 << 20
-		base = 64 << 20 // the program itself, and what it reads at a time
+		base = 36 << 20 // what the program needs for any file, and what it reads at a time
 		most = 10       // times the size of the file
 	)
 	fill := func(piece string) string { return strings.Repeat(piece, size/len(piece)) }
@@ -265,10 +269,10 @@ func TestMemoryOfCheck(t *testing.T) {
 		if err := os.WriteFile(path, []byte(tc.text), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		output, code, memory := measured(t, highWater, "check", "--quiet", path)
+		output, code, memory := measured(t, allocated, "check", "--quiet", path)
 		t.Logf("%s: %d MiB for %d MiB", name, memory>>20, len(tc.text)>>20)
-		if limit := int64(base + most*len(tc.text)); memory > limit {
-			t.Errorf("%s: took %d MiB, more than %d", name, memory>>20, limit>>20)
+		if limit := int64(base + most*len(tc.text)); memory == 0 || memory > limit {
+			t.Errorf("%s: took %d MiB, want some and at most %d", name, memory>>20, limit>>20)
 		}
 		if code != tc.code || !strings.Contains(output, tc.want) {
 			t.Errorf("%s: exit code %d, want %d and %q in\n%.1000s", name, code, tc.code, tc.want, output)
