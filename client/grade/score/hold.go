@@ -156,12 +156,3 @@ func (r *SectionResult) holdForDisruptions(earned float64) {
 	}
 	r.hold(disruption.Review, earned, fmt.Sprintf("%s of %s points so far; %s", Format(earned), Format(r.Max), why))
 }
-
-// holdOneTestForDisruptions is holdForDisruptions for a failed section that is one test, which releases up to 0.13.0 never held.
-func (r *SectionResult) holdOneTestForDisruptions() {
-	if !r.Exempt {
-		r.holdForDisruptions(0)
-	} else if ruling, disruption := RulingOn(r); !ruling.IsFinal() {
-		r.WouldWait = disruption.Reason
-	}
-}

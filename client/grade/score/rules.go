@@ -18,6 +18,8 @@ type Rules struct {
 	OneTest     bool // all sets together earn Points, or nothing
 	// PassesUnjudgedReads: a set earns its points although a console's description does not show its reads.
 	PassesUnjudgedReads bool
+	// passesAllUnjudged: a set earns its points whatever a console does not show.
+	passesAllUnjudged bool
 	// Visibility and Commands are only stored with the result.
 	Visibility, Commands string
 }
@@ -51,46 +53,64 @@ func (s *Rules) Max() float64 {
 
 // Apply calculates the score of a section from its runs. If the score is not final, it is nil, and Review says why.
 func (s *Rules) Apply(r *SectionResult) {
+	if r.isOfEarlierRelease() {
+		s.applyAsReleased(r)
+		return
+	}
+	s.apply(r)
+}
+
+// apply is Apply with today's rules.
+func (s *Rules) apply(r *SectionResult) {
+	r.WouldWait = ""
+	earned, hasRun := s.earn(r)
+	switch {
+	case !hasRun:
+	case s.isLostAsAWhole(r):
+		r.holdForDisruptions(0)
+	default:
+		s.holdIfUncertain(r, earned)
+	}
+}
+
+// earn gives a section the score of its runs, and returns these points.
+func (s *Rules) earn(r *SectionResult) (earned float64, hasRun bool) {
 	r.Max, r.Visibility, r.Commands, r.Passes = s.Max(), s.Visibility, s.Commands, s.Passes
 	r.Sets, r.Thresholds, r.Score, r.Certain, r.Verdict = nil, nil, nil, 0, ""
-	if !r.Exempt {
-		r.WouldWait = ""
-	}
 	if r.Status == Failed {
 		r.Score = Points(0)
 	}
 	if r.Status != Graded {
-		return
+		return 0, false
 	}
 
-	// 1. The points of the section are divided in proportion to the weights of the sets.
+	// The points of the section are divided in proportion to the weights of the sets.
 	r.Sets = s.setScores(r)
 	r.Verdict = worstOf(r.Sets)
-	earned := s.Points * r.share()
+	earned = s.Points * r.share()
 
-	// 2. Speed adds points only if every set has passed.
+	// Speed adds points only if every set has passed.
 	for i := range s.Performance {
 		threshold := s.threshold(&s.Performance[i], r)
 		earned += threshold.Score
 		r.Thresholds = append(r.Thresholds, threshold)
 	}
 	r.Score, r.Review, r.Note = Points(earned), nil, ""
+	return earned, true
+}
 
-	// 3. Each of the following can hold the score. If several do, the last one gives the reason that staff see. But a
-	// section with `one_test` that has failed a set earns nothing, whatever the verdicts of its other sets.
-	if lostAsAWhole := s.OneTest && r.Verdict == result.Fail; lostAsAWhole {
-		r.holdOneTestForDisruptions()
-		return
-	}
+// isLostAsAWhole reports whether a section with `one_test` has failed a set. It then earns nothing, whatever the
+// verdicts of its other sets.
+func (s *Rules) isLostAsAWhole(r *SectionResult) bool { return s.OneTest && r.Verdict == result.Fail }
+
+// holdIfUncertain applies each rule that can hold a score. If several do, the last one gives the reason that staff see.
+func (s *Rules) holdIfUncertain(r *SectionResult, earned float64) {
 	r.holdForSets(earned)
 	s.holdForSpeed(r, earned)
 	if s.Generated {
 		r.holdForGeneratedTests(earned)
 	}
 	r.holdForDisruptions(earned)
-	if ofEarlierRelease := r.Exempt || r.Console != "" && !r.NeedsReads && r.Score != nil; ofEarlierRelease {
-		s.noteExemption(r)
-	}
 }
 
 // share returns the part of the sets' points that the section has earned, from 0 to 1.

@@ -109,9 +109,6 @@ func (s *Rules) setScoreInRun(r *SectionResult, i int, weight Weight) SetScore {
 
 	score.Verdict, score.Note = set.Verdict, set.Note
 	score.Share = shareOf(set.Score, set.Max, set.Verdict)
-	if r.Exempt {
-		return score
-	}
 	return s.withoutUnjudgedPoints(r, score, set, weight)
 }
 

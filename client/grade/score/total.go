@@ -1,7 +1,6 @@
 package score
 
 import (
-	"cmp"
 	"slices"
 
 	"paxbank/client/support/lists"
@@ -10,9 +9,10 @@ import (
 // HoldForConduct holds the sections with points if what the submission has shown as a whole speaks against them. Call
 // it after the sections are scored, and before the overrides are looked up.
 func (g *Grade) HoldForConduct() {
-	reasons := g.conduct()
+	conduct := g.conduct()
 	for i := range g.Sections {
 		r := &g.Sections[i]
+		reasons := r.heldAgainst(conduct)
 
 		// A later section may have refuted the reason.
 		if reason := r.Reason(); reason == NoMajority || reason == NoTransfer {
@@ -20,7 +20,7 @@ func (g *Grade) HoldForConduct() {
 		}
 
 		hasPoints := r.Score != nil && *r.Score > 0
-		if reasons != nil && hasPoints && !r.Exempt {
+		if reasons != nil && hasPoints {
 			earned := *r.Score
 			r.hold(reasons[0].Review(), earned, reasons[0].Cause()+"; its runs gave "+Format(earned)+" of "+Format(r.Max)+" points")
 		}
@@ -115,8 +115,8 @@ func (g *Grade) WaitsFor() (reasons []Reason) {
 			continue
 		}
 
-		if r.Certain > 0 && !r.Exempt {
-			reasons = append(reasons, g.conduct()...)
+		if r.Certain > 0 {
+			reasons = append(reasons, r.heldAgainst(g.conduct())...)
 		}
 		reasons = append(reasons, r.Reason())
 		for _, set := range r.Sets {
@@ -132,34 +132,4 @@ func (g *Grade) WaitsFor() (reasons []Reason) {
 // NeedsOwnLine reports whether the grade waits for a reason that the override `all-waiting` does not decide.
 func (g *Grade) NeedsOwnLine() bool {
 	return slices.ContainsFunc(g.WaitsFor(), func(reason Reason) bool { return reason.Meaning().OwnLine })
-}
-
-// WouldWait returns the reason for which a score of an earlier release would not be final if it were graded today. It
-// returns "" if there is none, or if staff have set the score.
-func (g *Grade) WouldWait() Reason {
-	if g.Score == nil || g.Override != nil {
-		return ""
-	}
-	reason := g.ExemptFrom()
-	for i := range g.Sections {
-		reason = cmp.Or(reason, g.Sections[i].WouldWait)
-	}
-	return reason
-}
-
-// ExemptFrom returns a reason that applies to the grade, and does not hold it because its sections are exempt; or "".
-func (g *Grade) ExemptFrom() Reason {
-	conduct := g.conduct()
-	for i := range g.Sections {
-		r := &g.Sections[i]
-		hasPoints := r.Score != nil && *r.Score > 0
-		switch {
-		case !r.Exempt:
-		case hasPoints && conduct != nil:
-			return conduct[0]
-		case r.WouldWait != "":
-			return r.WouldWait
-		}
-	}
-	return ""
 }

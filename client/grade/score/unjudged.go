@@ -1,7 +1,6 @@
 package score
 
 import (
-	"cmp"
 	"slices"
 
 	"paxbank/client/judge/gap"
@@ -15,7 +14,7 @@ import (
 // withoutUnjudgedPoints returns the score of a set in one run with only the share that was judged. If it takes anything
 // back, the score gets the reason, and a pass becomes unknown.
 func (s *Rules) withoutUnjudgedPoints(r *SectionResult, score SetScore, set *SetRun, weight Weight) SetScore {
-	if r.Console == "" || score.Share == 0 {
+	if r.Console == "" || score.Share == 0 || s.passesAllUnjudged {
 		return score
 	}
 
@@ -42,9 +41,8 @@ func (s *Rules) withoutUnjudgedPoints(r *SectionResult, score SetScore, set *Set
 
 // missingField says what a set needs of a description that has not supplied it, or returns "".
 func (s *Rules) missingField(r *SectionResult, set *SetRun, weight Weight) string {
-	readsCount := !s.PassesUnjudgedReads && (r.OwnConsole || r.NeedsReads)
 	switch {
-	case set.hasGap(gap.ReadPattern) && readsCount:
+	case set.hasGap(gap.ReadPattern) && !s.PassesUnjudgedReads:
 		return "its reads need `read`"
 	case !r.OwnConsole: // staff have written both the expected rows and the description
 	case set.hasGap(gap.Views) && weight.Views > 0:
@@ -57,13 +55,4 @@ func (s *Rules) missingField(r *SectionResult, set *SetRun, weight Weight) strin
 
 func (set *SetRun) hasGap(kind gap.Kind) bool {
 	return slices.ContainsFunc(set.NotJudged, func(g gap.Gap) bool { return gap.Kind(g.Kind) == kind })
-}
-
-// noteExemption notes why a section of an earlier release would be held for points that were not judged.
-func (s *Rules) noteExemption(r *SectionResult) {
-	today := *r
-	today.Exempt, today.NeedsReads = false, true
-	for _, set := range s.setScores(&today) {
-		r.WouldWait = cmp.Or(r.WouldWait, set.Reason)
-	}
 }
