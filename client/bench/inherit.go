@@ -63,16 +63,11 @@ func (c *Command) InheritServer(before *Stored) (earlyRelease bool, err error) {
 	case s.NodeCommand != "":
 		return false, fmt.Errorf("the baseline has measured another program than the reference server: add %s, or go to the directory of its paxbank.yaml. %s",
 			escape.CommandLine([]string{"--node-cmd", s.NodeCommand}), orServer)
-	case s.wasAttached():
+	case s.Attached:
 		return false, errors.New("the baseline has measured running nodes: add --attach and their --topology. " + orServer)
 	default:
 		return s.EarlyRelease, nil
 	}
-}
-
-// wasAttached reports whether the nodes were running already. Only Program says that in the results of all releases.
-func (s *Settings) wasAttached() bool {
-	return s.NodeCommand == "" && strings.HasSuffix(s.Program, "(--attach)")
 }
 
 // lacksFlags reports whether the user has given none of some flags.

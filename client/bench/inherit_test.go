@@ -91,7 +91,7 @@ func TestTheReferenceServerNeverStandsInForAnotherProgram(t *testing.T) {
 		{Settings{Program: "reference server"}, ""},
 		{Settings{Program: "reference server --early-release", EarlyRelease: true}, ""},
 		{Settings{NodeCommand: "python main.py {id}"}, "python main.py {id}"},
-		{Settings{Program: "running nodes (--attach)"}, "add --attach"},
+		{Settings{Attached: true}, "add --attach"},
 	} {
 		early, err := withoutFlags().InheritServer(stored(&Result{Settings: c.before}))
 		if early != c.before.EarlyRelease || (err == nil) != (c.want == "") || !strings.Contains(errorText(err), c.want) {

@@ -5,7 +5,6 @@ import (
 	"os/exec"
 	"regexp"
 	"runtime"
-	"strconv"
 	"strings"
 
 	"paxbank/client/support/textfmt"
@@ -15,19 +14,6 @@ import (
 func DescribeMachine() string {
 	model := strings.Join(strings.Fields(processorModel()), " ")
 	return enclosed("", model, ", ") + textfmt.Count(runtime.NumCPU(), "processor") + ", " + runtime.GOOS + "/" + runtime.GOARCH
-}
-
-// formerMachine matches how releases up to 0.14.0 have stored a machine.
-var formerMachine = regexp.MustCompile(`^(\w+/\w+), (\d+) CPUs?, go[\d.]+$`)
-
-// inPresentWords returns a stored machine as DescribeMachine would without a model.
-func inPresentWords(machine string) string {
-	match := formerMachine.FindStringSubmatch(machine)
-	if match == nil {
-		return machine
-	}
-	processors, _ := strconv.Atoi(match[2]) // 0 if it is absurd
-	return textfmt.Count(processors, "processor") + ", " + match[1]
 }
 
 // mayBeOneMachine reports whether two machines are equal, or differ only in that one lacks the model.

@@ -16,3 +16,12 @@ func TestAStoredMachineIsComparedByWhatItNames(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOldBaselineOfRunningNodesIsKnownAsOne(t *testing.T) {
+	for program, want := range map[string]bool{"running nodes (--attach)": true, "reference server": false, "./node (--node-cmd)": false} {
+		s := Settings{Program: program}
+		if s.derive(); s.Attached != want {
+			t.Errorf("%s: attached is %t", program, s.Attached)
+		}
+	}
+}

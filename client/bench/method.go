@@ -73,7 +73,7 @@ func (s *Settings) bankForReaders() string {
 
 // whatRan says what the nodes were.
 func (s *Settings) whatRan() string {
-	if s.wasAttached() {
+	if s.Attached {
 		return "its nodes were already running"
 	}
 

@@ -223,6 +223,8 @@ type Settings struct {
 	ClusterIDs      []string `json:"cluster_ids,omitempty"`
 	// SharedMachine reports that paxbank has started the nodes on Host.
 	SharedMachine bool `json:"shared_machine,omitempty"`
+	// Attached reports that the nodes were running already.
+	Attached bool `json:"attached,omitempty"`
 	// Profiled reports that profiles were taken, which slows down nodes and driver.
 	Profiled bool   `json:"profiled,omitempty"`
 	Fsync    string `json:"fsync"`

@@ -135,7 +135,7 @@ func (c *Command) settings(env *Env, p *plan, chosen *preset, items *workload.La
 		Clusters: len(p.topology.Clusters), Nodes: len(p.topology.Nodes()), Items: items.Total, InitialBalance: p.topology.InitialBalance,
 		Version: version.Number,
 		Repeat:  c.Repeat, Commit: env.Commit, Host: env.Host, NodeCommand: env.Name, Profiled: c.Profile != "", Fsync: "not reported by the nodes",
-		Groups: l.mix.Groups, SharedMachine: !env.Attach,
+		Groups: l.mix.Groups, SharedMachine: !env.Attach, Attached: env.Attach,
 		Program: env.Program, Course: env.Course,
 		EarlyRelease: slices.Contains(env.Command, setting.EarlyRelease),
 		Faults:       flagsOf(p.events), ReshardSeconds: l.reshard.Seconds(), TLS: env.Access != nil && env.Access.TLS != nil,

@@ -142,7 +142,7 @@ func TestTheLoadNamesItsSkew(t *testing.T) {
 func TestEverySettingIsCompared(t *testing.T) {
 	// These follow from others, or do not change what is measured.
 	exempt := []string{"Mapping", "ReadPercent", "LoweredFrom", "Searched", "PeakLimit", "Repeat", "Commit", "Version",
-		"Groups", "ClusterIDs", "SharedMachine"}
+		"Groups", "ClusterIDs", "SharedMachine", "Attached"}
 	samples := map[reflect.Kind]any{reflect.String: "x", reflect.Bool: true, reflect.Slice: []string{"x"}}
 	for field := range reflect.TypeFor[Settings]().Fields() {
 		var plain, other Settings

@@ -2,7 +2,6 @@ package bench
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -162,8 +161,7 @@ func (r *Result) restore(dir string) error {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 	}
-	r.Settings.Groups = cmp.Or(r.Settings.Groups, workload.GroupsIn(r.Settings.Mix)) // older results lack the field
-	r.Settings.Host = inPresentWords(r.Settings.Host)
+	r.Settings.derive()
 	r.wasRead = true
 	r.summarise()
 	return nil
