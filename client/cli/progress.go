@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"regexp"
-	"strings"
 	"sync"
 	"time"
 
@@ -32,24 +31,22 @@ func progressTo(f *os.File) func(string) {
 	}
 }
 
-// isLongWait reports whether a message has the form "what is missing; how long the wait may last".
-func isLongWait(text string) bool { return strings.HasSuffix(text, progress.HowToStop) }
-
 // redrawn returns what replaces the last message on a terminal. Lines are clipped, since a line that wraps cannot be
 // erased. A long wait may take two lines, and the cursor then goes back up to the first, where the next message begins.
 func redrawn(text string, columns int) string {
 	// The text comes before eraseBelow. From the top left corner, tmux would move the whole screen into its history.
 	const eraseLine, eraseBelow, cursorUp = "\r\033[K", "\033[J", "\033[A"
-	if !isLongWait(text) {
+	wait, isLongWait := progress.ParseLongWait(text)
+	if !isLongWait {
 		return eraseLine + report.Clip(text, columns-1) + eraseBelow
 	}
 
-	if brief := strings.TrimSuffix(text, " "+progress.HowToStop); len(brief) < columns {
+	if brief := wait.Brief(); len(brief) < columns {
 		return eraseLine + brief + eraseBelow
 	}
 
-	missing, howLong, _ := strings.CutLast(text, "; ")
-	first, second := report.Clip(missing, columns-1), report.Clip("  "+howLong, columns-1)
+	first, second := wait.Lines()
+	first, second = report.Clip(first, columns-1), report.Clip(second, columns-1)
 	return eraseLine + first + eraseBelow + "\n" + second + cursorUp + "\r"
 }
 
@@ -78,9 +75,9 @@ func nowAndThen(f *os.File) func(string) {
 		defer mu.Unlock()
 
 		interval := logInterval
-		missing, _, _ := strings.CutLast(text, "; ")
-		missing = secondsInText.ReplaceAllString(missing, "")
-		if isLongWait(text) && missing != lastMissing {
+		wait, isLongWait := progress.ParseLongWait(text)
+		missing := secondsInText.ReplaceAllString(wait.Missing, "")
+		if isLongWait && missing != lastMissing {
 			interval = newWaitInterval
 		}
 		if text != "" && time.Since(last) >= interval {
@@ -103,7 +100,7 @@ func ticking(show func(string)) func(string) {
 		}
 		next = nil
 		show(text)
-		if text == "" || isLongWait(text) { // a long wait has its own countdown
+		if _, isLongWait := progress.ParseLongWait(text); text == "" || isLongWait { // a long wait has its own countdown
 			return
 		}
 		since := time.Now()

@@ -52,9 +52,6 @@ const (
 	minPollsBeforeShortStall = 5
 )
 
-// HowToStop ends the progress line of a long wait. The command line recognises such a line by it.
-const HowToStop = "(Ctrl-C stops the run)"
-
 // Limits say when a wait is given up.
 type Limits struct {
 	// WithoutProgress is how long the bank may make no progress.

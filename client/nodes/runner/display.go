@@ -42,7 +42,7 @@ func (d *progressDisplay) show(format string, args ...any) {
 
 // showWait shows the line of a long wait: what is missing, and what follows.
 func (d *progressDisplay) showWait(missing, outlook string) {
-	text := fmt.Sprintf("set %d: %s; %s %s", d.setNumber, missing, outlook, progress.HowToStop)
+	text := progress.LongWait{Missing: fmt.Sprintf("set %d: %s", d.setNumber, missing), Outlook: outlook}.String()
 	wasShown := d.showsWait.Swap(true)
 	if d.wait.Swap(text) != text || !wasShown {
 		d.showLine(text)

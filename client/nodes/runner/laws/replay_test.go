@@ -164,7 +164,8 @@ func (x *replay) play(t *testing.T, show func(lines []transcriptLine, set *recor
 		}
 		o.Progress = func(text string) {
 			// Timers write the countdown and the count of a batch. They may fire at the same instant, in either order.
-			fromTimer := strings.HasSuffix(text, progress.HowToStop) || strings.HasSuffix(text, "commands done")
+			_, isLongWait := progress.ParseLongWait(text)
+			fromTimer := isLongWait || strings.HasSuffix(text, "commands done")
 			if !fromTimer && step.Swap(text) != text { // the step is shown again after a long wait
 				log.add("paxbank", "shows: "+text)
 			}
