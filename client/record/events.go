@@ -18,6 +18,9 @@ const (
 	Missed  Omission = "missed"   // its situation did not come about, or it failed
 )
 
+// ResentTransfer stands before the line of a transfer in the text of a Resend. It is part of the format of merged.log.
+const ResentTransfer = "the transfer of line "
+
 // afterCommand stands between a command and its effect in the text of its event.
 const afterCommand = ": "
 
@@ -27,6 +30,12 @@ func EventText(c *testset.Command, effect string) string { return c.Text + after
 // Effect returns what the command of the event did, as EventText has got it.
 func (e *Event) Effect(c *testset.Command) string {
 	return strings.TrimPrefix(e.Text, c.Text+afterCommand)
+}
+
+// CommandText returns the command of the event, as EventText has got it.
+func (e *Event) CommandText() string {
+	command, _, _ := strings.Cut(e.Text, afterCommand)
+	return command
 }
 
 // CommandKind returns the kind of the command that has caused an event, or 0 if none has.

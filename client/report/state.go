@@ -345,7 +345,7 @@ func failedLeaders(set *record.Set) string {
 	var faults []string
 	for _, e := range set.Events {
 		leaders := slices.DeleteFunc(slices.Clone(e.Nodes), neverLed)
-		command, _, _ := strings.Cut(e.Text, ": ")
+		command := e.CommandText()
 		namesNode := strings.HasSuffix(command, "("+strings.Join(e.Nodes, ", ")+")")
 		if slices.Contains(kinds, e.Kind) && len(leaders) > 0 && e.Line > 0 && !namesNode {
 			faults = append(faults, fmt.Sprintf("%s in line %d failed %s", command, e.Line, strings.Join(leaders, ", ")))

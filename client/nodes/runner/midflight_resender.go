@@ -44,7 +44,7 @@ func (s *resender) resendLatest(
 ) (whatHappened string, err error) {
 	for _, r := range slices.Backward(s.sender.requests) {
 		if r.transfer != nil && !r.outcomeIsRecorded {
-			whatHappened = fmt.Sprintf("the transfer of line %d is sent again", s.callOf(r).Command.Line)
+			whatHappened = fmt.Sprintf("%s%d is sent again", record.ResentTransfer, s.callOf(r).Command.Line)
 			return whatHappened, s.resend(ctx, r, step, receivers)
 		}
 	}

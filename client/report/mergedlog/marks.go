@@ -41,8 +41,8 @@ func Marks(set *record.Set, blamed []int) (marks []Line) {
 	}
 	for i := range set.Calls {
 		if c := &set.Calls[i]; len(set.Calls) <= maxMarked || isBlamed(c, blamed) {
-			mark(c.Start, c.Command.Line, c.Command.Text+" is sent"+requestID(c))
-			mark(answered(c), c.Command.Line, c.Command.Text+" ends: "+answer(c))
+			mark(c.Start, c.Command.Line, c.Command.Text+isSent+requestID(c))
+			mark(answered(c), c.Command.Line, c.Command.Text+endsWith+answer(c))
 		}
 	}
 	return marks
@@ -53,7 +53,7 @@ func withLine(line int, text string) string {
 	if line == 0 {
 		return text
 	}
-	return fmt.Sprintf("line %d: %s", line, text)
+	return fmt.Sprintf("%s%d: %s", linePlace, line, text)
 }
 
 // waitsUntilIdle reports whether an event is the end of a Wait(idle), which begins by releasing all holds.
@@ -75,7 +75,7 @@ func requestID(c *record.Call) string {
 	if c.ClientID == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" as request %d", c.Timestamp)
+	return fmt.Sprintf("%s%d", asRequest, c.Timestamp)
 }
 
 func answer(c *record.Call) string {

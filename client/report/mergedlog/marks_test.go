@@ -1,12 +1,14 @@
 package mergedlog
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
+	"paxbank/internal/topology"
 )
 
 func TestAWaitReleasesItsHoldsWhenItBegins(t *testing.T) {
@@ -42,5 +44,21 @@ func TestTheNumberOfARequestIsReadFromNewAndStoredLogs(t *testing.T) {
 		if r, _ := requestIn(Line{Text: "line 2: (1, 2, 3) is sent" + id}); r.timestamp != "1000000011" {
 			t.Errorf("%q: got %+v", id, r)
 		}
+	}
+}
+
+func TestTheMarksOfARequestAreReadBack(t *testing.T) {
+	bank := topology.Default()
+	transfer := testset.NewTransfer(bank, 1, 2, 3)
+	transfer.Line = 7
+	set := &record.Set{Calls: []record.Call{{Command: transfer}, {Command: testset.WarmUp(bank, 7, 4, 5)}}}
+
+	var got []string
+	for _, mark := range Marks(set, nil) {
+		r, _ := requestIn(mark)
+		got = append(got, fmt.Sprint(r.line, r.arguments))
+	}
+	if want := []string{"7 [1 2 3]", "7 [1 2 3]", "0 [4 5 1]", "0 [4 5 1]"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -3,7 +3,6 @@ package mergedlog
 import (
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 )
@@ -22,32 +21,9 @@ var (
 	number = regexp.MustCompile(`\d+`)
 	// clockPattern matches the date and the time that a logger adds, whose numbers are no items.
 	clockPattern = regexp.MustCompile(`\d{4}[-/]\d\d[-/]\d\d|\d\d:\d\d:\d\d([.,]\d+)?`)
-	// requestMark matches the line, the word, the arguments and the timestamp of a request in Marks. A short
-	// timestamp could be any number. Stored logs may say "with timestamp".
-	requestMark = regexp.MustCompile(`^line (\d+): ([^(:]*)\(([^)]*)\)[^:]* (?:is sent(?: (?:as request|with timestamp) (\d{9,}))?|ends:)`)
-	resendMark  = regexp.MustCompile(`the transfer of line (\d+)`)
 	// someItem matches a line that is about an item.
 	someItem = regexp.MustCompile(`(?i)\b(item|account)\W{1,2}\d`)
 )
-
-// request is what a mark tells of one. The log is asked and not the record, since a graded run may have renumbered the items.
-type request struct {
-	line      int // 0 for the warm-up
-	arguments []string
-	timestamp string
-}
-
-func requestIn(l Line) (r request, ok bool) {
-	m := requestMark.FindStringSubmatch(l.Text)
-	if m == nil || l.Node != "" {
-		return r, false
-	}
-	if !strings.HasPrefix(m[2], "warm-up") {
-		r.line, _ = strconv.Atoi(m[1]) // 0 if it is absurd
-	}
-	r.arguments, r.timestamp = strings.Split(m[3], ", "), m[4]
-	return r, true
-}
 
 func (r request) items() []string { return r.arguments[:min(2, len(r.arguments))] }
 
@@ -76,7 +52,7 @@ func subjectOf(lines []Line, blamed []int) *subject {
 	var firstRow, firstBlamed time.Duration
 	for _, l := range slices.Backward(lines) {
 		r, isRequest := requestIn(l)
-		isFault := !isRequest && l.Node == "" && strings.HasPrefix(l.Text, "line ")
+		isFault := !isRequest && l.Node == "" && strings.HasPrefix(l.Text, linePlace)
 		if isFault || r.line > 0 {
 			firstRow = l.At
 		}
@@ -120,8 +96,7 @@ func (s *subject) relevanceOfMark(l Line) relevance {
 	if r, ok := requestIn(l); ok {
 		return s.relevanceOfRequest(r)
 	}
-	if m := resendMark.FindStringSubmatch(l.Text); m != nil {
-		line, _ := strconv.Atoi(m[1]) // 0 if it is absurd
+	if line, ok := resentIn(l); ok {
 		return s.relevanceOfRequest(request{line: line})
 	}
 	return related
