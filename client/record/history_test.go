@@ -28,10 +28,12 @@ import (
 var same = cmp.Options{
 	cmpopts.EquateEmpty(),
 	cmpopts.IgnoreUnexported(testset.Command{}, testset.Set{}),
-	cmpopts.IgnoreFields(Set{}, "Trace"),           // it has a file of its own
-	cmpopts.IgnoreFields(Set{}, "StepDivisor"),     // only tests set it
-	cmpopts.IgnoreFields(Stall{}, "OffersStacks"),  // it holds only while the stall lasts
-	cmpopts.IgnoreFields(Problem{}, "GuessedKind"), // it is set where a file is read
+	cmpopts.IgnoreFields(Set{}, "Trace"),          // it has a file of its own
+	cmpopts.IgnoreFields(Set{}, "StepDivisor"),    // only tests set it
+	cmpopts.IgnoreFields(Stall{}, "OffersStacks"), // it holds only while the stall lasts
+	// These are set where a file is read.
+	cmpopts.IgnoreFields(Problem{}, "GuessedKind"),
+	cmpopts.IgnoreFields(Set{}, "HoldersUnknown", "Unsteady"),
 }
 
 // runs generates runs in which any exported field has any value, so that the test

@@ -41,9 +41,8 @@ type Inherited struct {
 	// found out in this set. StartBalances has none of them; if Former is nil, it may have any of their sides.
 	Carried []Call `json:"-"`
 	// LockHolders are, with StartBalances, the transfers and moves of earlier sets that may still hold a lock when the set
-	// begins. It is nil in the records of releases up to 0.11.0, which do not know them.
+	// begins.
 	LockHolders []blocking.Transfer `json:"lock_holders,omitzero"`
+	// HoldersUnknown says that LockHolders is missing: any of Carried, and other transfers too, may hold a lock.
+	HoldersUnknown bool `json:"-"`
 }
-
-// LacksLockHolders reports whether earlier sets may have left locks that LockHolders does not list.
-func (h *Inherited) LacksLockHolders() bool { return h.StartBalances != nil && h.LockHolders == nil }

@@ -2,9 +2,11 @@ package record
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"paxbank/client/input/outcome"
+	"paxbank/internal/topology"
 )
 
 // deriveKinds sets the kind of events in files that were written before events had one.
@@ -68,6 +70,24 @@ func deriveReasons(set *Set) {
 		}
 		if _, who, ok := strings.Cut(c.Message, "no answer from "); ok && c.Unanswered == "" {
 			c.Unanswered, _, _ = strings.Cut(who, ";")
+		}
+	}
+}
+
+// deriveDoubts marks what the records of earlier releases leave open, so that the judge need not know them.
+func deriveDoubts(set *Set) {
+	// Releases up to 0.11.0 did not list the holders of locks. Later ones store a list, even an empty one.
+	set.HoldersUnknown = set.StartBalances != nil && set.LockHolders == nil
+
+	// Only earlier releases name nodes in this problem: those of one cluster that had lately been slow or without a leader.
+	for _, p := range set.Problems {
+		if p.Kind != NotIdleAtEnd || len(p.Nodes) == 0 {
+			continue
+		}
+		for _, cluster := range set.Topology.Clusters {
+			if slices.ContainsFunc(cluster.Nodes, func(n topology.Node) bool { return n.ID == p.Nodes[0] }) {
+				set.Unsteady = append(set.Unsteady, string(cluster.ID))
+			}
 		}
 	}
 }

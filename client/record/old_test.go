@@ -1,6 +1,12 @@
 package record
 
-import "testing"
+import (
+	"slices"
+	"testing"
+
+	"paxbank/client/record/blocking"
+	"paxbank/internal/topology"
+)
 
 func TestOldRecordsGetTheirValuesFromTheirWords(t *testing.T) {
 	set := Set{
@@ -20,5 +26,27 @@ func TestOldRecordsGetTheirValuesFromTheirWords(t *testing.T) {
 	}
 	if guessed, stored := &set.Problems[0], &set.Problems[1]; guessed.Kind != "" || guessed.LikelyKind() != NoLeader || stored.LikelyKind() != NotIdle {
 		t.Errorf("problems: %+v", set.Problems)
+	}
+}
+
+func TestOnlyOldRecordsGetDoubts(t *testing.T) {
+	kept := map[int64]int64{}
+	for name, c := range map[string]struct {
+		set            Set
+		holdersUnknown bool
+		unsteady       []string
+	}{
+		"after a reset":        {},
+		"no holder":            {set: Set{StartBalances: kept, LockHolders: []blocking.Transfer{}}},
+		"no list of holders":   {set: Set{StartBalances: kept}, holdersUnknown: true},
+		"busy at the end":      {set: Set{Problems: []Problem{{Kind: NotIdleAtEnd, Clusters: []string{"c2"}}}}},
+		"a node lags":          {set: Set{Problems: []Problem{{Kind: NotCaughtUp, Nodes: []string{"n4"}}}}},
+		"slow nodes are named": {set: Set{Problems: []Problem{{Kind: NotIdleAtEnd, Nodes: []string{"n4", "n5"}}}}, unsteady: []string{"c2"}},
+	} {
+		c.set.Topology = topology.Default()
+		deriveDoubts(&c.set)
+		if c.set.HoldersUnknown != c.holdersUnknown || !slices.Equal(c.set.Unsteady, c.unsteady) {
+			t.Errorf("%s: holders unknown: %t, unsteady: %v", name, c.set.HoldersUnknown, c.set.Unsteady)
+		}
 	}
 }

@@ -107,6 +107,7 @@ func (s *openSet) result() (Set, error) {
 	}
 	deriveKinds(&s.set)
 	deriveReasons(&s.set)
+	deriveDoubts(&s.set)
 	return s.set, err
 }
 

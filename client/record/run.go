@@ -174,6 +174,8 @@ type Set struct {
 	// Problems kept the set from running as written: a wait that timed out, a node that
 	// could not be restarted. What depends on them is unknown.
 	Problems []Problem `json:"-"`
+	// Unsteady are clusters that had lately been slow or without a leader when the wait at the end of the set timed out.
+	Unsteady []string `json:"-"`
 	// Skipped: by the user (--step).
 	Skipped bool `json:"-"`
 	// Unfinished is the reason when the set did not run to its end, so that nothing can
@@ -376,7 +378,10 @@ type Problem struct {
 // LikelyKind returns what was missing, or else the guess.
 func (p *Problem) LikelyKind() ProblemKind { return cmp.Or(p.Kind, p.GuessedKind) }
 
-// LoggedError returns the node's own words in Logged, which stand in quotation marks, or "".
+// QuoteError returns the value of Logged for an error of a node. The first quotation mark begins the node's own words.
+func QuoteError(node, text string) string { return node + ` printed "` + text + `"` }
+
+// LoggedError returns the text that QuoteError has got, or "".
 func (p *Problem) LoggedError() string {
 	_, quoted, _ := strings.Cut(p.Logged, `"`)
 	return strings.TrimSuffix(quoted, `"`)

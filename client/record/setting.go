@@ -18,8 +18,9 @@ func (r *Run) Setting() setting.Description {
 				values = append(values, part(set))
 			}
 		}
+		values = slices.DeleteFunc(values, func(value string) bool { return value == "" })
 		slices.Sort(values)
-		return strings.TrimPrefix(strings.Join(slices.Compact(values), " or "), " or ")
+		return strings.Join(slices.Compact(values), " or ")
 	}
 	s := setting.Description{
 		Program: r.Bank,

@@ -131,7 +131,7 @@ func TestLockDuringAnElectionIsUnknown(t *testing.T) {
 		if v := judge.Judge(set, nil); v.Verdict != want {
 			t.Errorf("the coordinator has a leader: %v: %s, want %s", led, v.Verdict, want)
 		}
-		set.Problems[0].Nodes = []string{"n1", "n2", "n3"}
+		set.Unsteady = []string{"c1"}
 		if v := judge.Judge(set, nil); v.Verdict != result.Unknown {
 			t.Errorf("the coordinator has just had no leader: %s", v.Verdict)
 		}

@@ -168,7 +168,7 @@ func reachesAllClusters(ev *Evidence, cluster int) bool {
 // mayKeepUnlistedTransfers reports whether a cluster may be blocked in two-phase commits that the record does not
 // list.
 func mayKeepUnlistedTransfers(ev *Evidence, cluster int) bool {
-	return ev.Set.LacksLockHolders() && !reachesAllClusters(ev, cluster)
+	return ev.Set.HoldersUnknown && !reachesAllClusters(ev, cluster)
 }
 
 // receiverMayKeepCredit reports whether the receiver of an aborted transfer seems to still have the money, and is

@@ -64,12 +64,8 @@ func lackedSteadyLeader(ev *Evidence, cluster int) bool {
 		return node.Live && node.Ready
 	})
 
-	return slices.ContainsFunc(ev.Set.Problems, func(problem record.Problem) bool {
-		// Records of earlier releases name the nodes that had lately been slow or without a leader.
-		namesCluster := len(problem.Nodes) > 0 && ev.Index.ClusterOfNode[problem.Nodes[0]] == cluster
-		unsteady := !hasLeader || namesCluster
-		return problem.Kind == record.NotIdleAtEnd && unsteady
-	})
+	timedOut := slices.ContainsFunc(ev.Set.Problems, func(p record.Problem) bool { return p.Kind == record.NotIdleAtEnd })
+	return timedOut && (!hasLeader || slices.Contains(ev.Set.Unsteady, ev.Index.ClusterID(cluster)))
 }
 
 // usualWatch is how long the runner watches a bank that makes no progress, unless the course sets another time.

@@ -86,7 +86,7 @@ func (u *unfinishedTransfers) addEarlierSets() {
 
 	for i := range set.Carried {
 		call := &set.Carried[i]
-		if set.LockHolders == nil { // the record knows no other transfers of earlier sets
+		if set.HoldersUnknown {
 			const firstCommand = 0
 			u.add(call, firstCommand)
 			continue

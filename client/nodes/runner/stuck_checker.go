@@ -245,7 +245,7 @@ func (c *stuckChecker) quoteFirstError(ids []string) string {
 
 	for _, id := range ids {
 		if message := printed(id).Exception; message != "" {
-			return fmt.Sprintf(`%s printed "%s"`, id, message)
+			return record.QuoteError(id, message)
 		}
 	}
 	return ""
