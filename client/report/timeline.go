@@ -52,6 +52,9 @@ func attempts(timelines []record.Timeline) (out [][]*record.Timeline) {
 	return out
 }
 
+// decisionStep is the name of the step that a known outcome names more exactly.
+const decisionStep = "C or A chosen"
+
 // steps are the rows of a timeline, in the usual order.
 var steps = []struct {
 	name string
@@ -61,7 +64,7 @@ var steps = []struct {
 	{"TwoPCPrepare sent", func(t *record.Timeline) time.Time { return t.PrepareSent }},
 	{"P chosen", func(t *record.Timeline) time.Time { return t.PrepareChosen }},
 	{"participant prepared", func(t *record.Timeline) time.Time { return t.ParticipantPrepared }},
-	{"C or A chosen", func(t *record.Timeline) time.Time { return t.DecisionChosen }},
+	{decisionStep, func(t *record.Timeline) time.Time { return t.DecisionChosen }},
 	{"acknowledged", func(t *record.Timeline) time.Time { return t.Acknowledged }},
 	{"lock released", func(t *record.Timeline) time.Time { return t.Released }},
 }
@@ -96,7 +99,7 @@ func (p *printer) attempt(attempt []*record.Timeline) {
 	}
 	for _, s := range ordered {
 		name := s.name
-		if name == "C or A chosen" {
+		if name == decisionStep {
 			name = cmp.Or(map[string]string{"committed": "C chosen", "aborted": "A chosen"}[attempt[0].Outcome], name)
 		}
 		row(name, func(t *record.Timeline) string {

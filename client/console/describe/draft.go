@@ -113,8 +113,11 @@ func (d *Draft) set(fields ...transcript.Field) error {
 	return d.setBase(transcript.WithFields(d.Base, fields...))
 }
 
+// baseName stands for Base in errors, in place of the name of a file.
+const baseName = "the description"
+
 // placeInBase begins each error of parse. The person has never seen Base, so its lines mean nothing to them.
-var placeInBase = regexp.MustCompile(`(?m)^the description(:\d+)*: `)
+var placeInBase = regexp.MustCompile(`(?m)^` + baseName + `(:\d+)*: `)
 
 func (d *Draft) setBase(base string) error {
 	if _, err := parse(base); err != nil {
@@ -140,5 +143,5 @@ func (d *Draft) typed() (lines []string) {
 }
 
 func parse(text string) (*transcript.Console, error) {
-	return transcript.ParseConsole("the description", []byte(cmp.Or(text, "{}")))
+	return transcript.ParseConsole(baseName, []byte(cmp.Or(text, "{}")))
 }

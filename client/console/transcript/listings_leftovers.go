@@ -18,9 +18,12 @@ import (
 // understood is the line pattern of an item that is missing from a table without leftovers.
 const understood = "missing"
 
+// understoodBeside begins such a line pattern if the line has further words.
+const understoodBeside = understood + " beside "
+
 // IsOmission reports whether a line pattern is that of an item which a table lacks.
 func IsOmission(linePattern string) bool {
-	return linePattern == understood || strings.HasPrefix(linePattern, understood+" beside ")
+	return linePattern == understood || strings.HasPrefix(linePattern, understoodBeside)
 }
 
 // ellipsis marks rows that were left out. Unlike that of "Loading...", it follows no word.
@@ -95,7 +98,7 @@ func (l *listingLines) leftovers(node string, rows int) (named map[int64]bool, l
 		return named, understood
 	}
 	slices.Sort(left)
-	return named, understood + " beside " + strings.Join(slices.Compact(left), " ")
+	return named, understoodBeside + strings.Join(slices.Compact(left), " ")
 }
 
 func (l *listingLines) belongsToTable(line listingLine) bool {

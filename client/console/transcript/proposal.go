@@ -39,11 +39,14 @@ type Field struct {
 	Why  string
 }
 
+// Sure begins the comment of a field that a trial run has confirmed. Stored descriptions have it, so it never changes.
+const Sure = "sure:"
+
 // Line returns the field with its comment, as a line of a description.
 func (f Field) Line() string {
 	certainty := "guess: "
 	if f.Sure {
-		certainty = "sure: "
+		certainty = Sure + " "
 	}
 	if f.Key() == "confirmed" { // it is about the description, and not about the program
 		certainty = ""

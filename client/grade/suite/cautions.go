@@ -39,7 +39,7 @@ func withUntestedNumbering(dir string) (names []string) {
 			continue
 		}
 
-		confirmed := !console.Unconfirmed && bytes.Contains(text, []byte("# sure:"))
+		confirmed := !console.Unconfirmed && bytes.Contains(text, []byte("# "+transcript.Sure))
 		mayHideNodes := confirmed || console.OneReplica
 		if mayHideNodes && !console.StatesNumbering() {
 			names = append(names, entry.Name())

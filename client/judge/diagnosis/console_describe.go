@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"paxbank/client/judge/finding"
 	"paxbank/client/judge/indexed"
@@ -32,6 +31,10 @@ func describeGuess(f failure, g *guess, check *finding.Finding) result.Cause {
 	cause := causeFromFinding(g, check)
 	seen := check.Message.String()
 	shownItem := check.Item
+	if check.Kind.Reason == finding.WithoutMajority { // reports print the command before the evidence
+		seen = finding.ReportedWithoutMajority
+		cause.Evidence = textfmt.Excerpt(seen + check.Quote.String())
+	}
 
 	// A statement of a wrong balance is clearer evidence, if it is known to be about the right item and nodes.
 	if s, confirmed := statementOfGuess(f, g, check); s != nil {
@@ -60,7 +63,6 @@ func describeGuess(f failure, g *guess, check *finding.Finding) result.Cause {
 		}
 	}
 
-	cause.Evidence = strings.TrimPrefix(cause.Evidence, cause.Command+" is ") // reports print the command before it
 	if g.mistake == expectedFile {
 		pointAtRow(&cause, check, j.Findings)
 	}

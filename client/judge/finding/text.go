@@ -103,6 +103,9 @@ func QuotedLine(balance *record.Printed) Quote {
 // String returns the quote with the words that introduce it.
 func (q Quote) String() string { return q.Lead.String() + q.Text }
 
+// ReportedWithoutMajority is what a finding with the reason WithoutMajority says of its transfer.
+const ReportedWithoutMajority = "reported as committed, but had no majority"
+
 // Titled returns the finding with the name under which reports list it, such as "every item".
 func (f Finding) Titled(format string, args ...any) Finding {
 	f.title = Say(format, args...)

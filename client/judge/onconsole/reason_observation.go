@@ -38,7 +38,7 @@ func (r *Refutation) explainAnswer(position int, items []int64) finding.Finding 
 	// clusters could not commit anything. See Evidence.Problem.
 	if command.Kind == testset.Transfer {
 		f := r.newFinding(finding.WithoutMajority, items)
-		f.Explain("%s is reported as committed, but had no majority", command.Text)
+		f.Explain("%s is %s", command.Text, finding.ReportedWithoutMajority)
 		return f
 	}
 

@@ -20,7 +20,7 @@ func TestAdapter(t *testing.T) {
 		hint       bool
 	}{
 		{"leaders", `status INTERNAL ("adapter: Balances: the bank has no item 831")`, true},
-		{"malformed", `RESULT_FAILED ("no such item")`, false},
+		{probes[malformed].what, `RESULT_FAILED ("no such item")`, false},
 		{"leaders", "item 3 holds 4, want 5", false},
 	} {
 		r := &Report{Findings: []Finding{{Call: "Control.Status", Probe: c.probe, Result: Wrong, Got: c.got}}}

@@ -170,8 +170,8 @@ var noItem = regexp.MustCompile(`(?i)\bno (?:such )?item\b`)
 func (r *Report) advise(bank *topology.Topology, o *Options) {
 	r.Advice = []string{}
 	if slices.ContainsFunc(r.Findings, func(f Finding) bool {
-		// These probes ask for items that no bank has.
-		return f.Result == Wrong && f.Probe != "malformed" && f.Probe != "misdirected or malformed" && noItem.MatchString(f.Got)
+		asksForNoItem := f.Probe == probes[malformed].what || f.Probe == probes[readsBad].what
+		return f.Result == Wrong && !asksForNoItem && noItem.MatchString(f.Got)
 	}) {
 		items := bank.Items.Ranges
 		r.Advice = append(r.Advice, fmt.Sprintf("describe your bank, which seems to have other items than this one (%d clusters, items %d to %d): --course, or --clusters, --nodes-per-cluster and --items",
