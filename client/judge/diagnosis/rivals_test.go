@@ -10,6 +10,7 @@ import (
 	"paxbank/client/input/testset"
 	"paxbank/client/judge"
 	"paxbank/client/record"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )
 
@@ -45,6 +46,7 @@ func losingCredits(t *testing.T, seed uint64, commands int, items int64) (*recor
 }
 
 func TestLostCreditsOfBusyItemsGetNoOtherName(t *testing.T) {
+	testenv.Long(t)
 	for seed := range uint64(4) {
 		set, lost := losingCredits(t, seed, 400, 10)
 		v := judge.Judge(set, nil)

@@ -13,6 +13,7 @@ import (
 	"paxbank/client/judge/result"
 	"paxbank/client/nodes/runner"
 	"paxbank/client/record"
+	"paxbank/internal/testenv"
 )
 
 // shownStall is a call of Options.Stalled, with its time in the run.
@@ -154,6 +155,7 @@ func TestTheLastTryOfARefusedCommandGetsItsAnswer(t *testing.T) {
 }
 
 func TestTheLastWaitsWithKeptBalances(t *testing.T) {
+	testenv.Long(t)
 	afterATransfer := func(commands ...string) []drawnSet {
 		return slices.Concat(oneSet("(3, 4, 2)"), oneSet(commands...))
 	}

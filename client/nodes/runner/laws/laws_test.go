@@ -121,6 +121,7 @@ func TestWhereTwoFeaturesMeet(t *testing.T) {
 // Resends and reads join the queue of the transfers, so the bank answers none of them in time. The next set meets what
 // is left of that queue.
 func TestABankThatWorksOffItsQueueIsNotStuck(t *testing.T) {
+	testenv.Long(t)
 	for seed := range max(*lawSeeds, testenv.Seeds[uint64](2)) {
 		x := overload(seed)
 		x.kept = seed%2 == 1
@@ -133,13 +134,11 @@ func TestABankThatWorksOffItsQueueIsNotStuck(t *testing.T) {
 }
 
 func TestABankThatGetsNoNearerFails(t *testing.T) {
+	testenv.Long(t)
 	const never = 30 * time.Minute
 	ordinary := []string{"(1, 4, 1)", "LF(c1)", "(1, 4, 2)", "R(c1.leader)", "(1, 4, 3)"}
 	interrupted := []string{"(1, 4, 1)", "Kill(c1.leader)", "Wait(idle)", "(1, 4, 2)", "R(n1)", "R(n2)", "R(n3)", "(1, 4, 3)"}
 	sets := [][]string{ordinary, interrupted}
-	if testenv.Quick() {
-		sets = sets[:1]
-	}
 	for _, p := range []pace{{}, {election: never}, {catchUp: never}, {finish: never}, {stall: never, vote: time.Second}} {
 		for _, commands := range sets {
 			x := trial{rules: setting.Lenient, sets: oneSet(commands...), pace: p}
