@@ -4,14 +4,14 @@
 // them.
 
 import { Bank } from './bank.js';
-import { blindBugs } from './bugs-blind.js';
 import { commitBugs } from './bugs-commit.js';
 import { consensusBugs } from './bugs-consensus.js';
-import { fourthBugs } from './bugs-fourth.js';
 import { historyBugs } from './bugs-history.js';
+import { mixedBugs1 } from './bugs-mixed-1.js';
+import { mixedBugs2 } from './bugs-mixed-2.js';
+import { mixedBugs3 } from './bugs-mixed-3.js';
+import { mixedBugs4 } from './bugs-mixed-4.js';
 import { promiseBugs } from './bugs-promises.js';
-import { thirdBugs } from './bugs-third.js';
-import { trialBugs } from './bugs-trial.js';
 import { grpc } from './grpc.js';
 import { levels, LocalReads } from './levels.js';
 import { afterOpen, override } from './override.js';
@@ -63,10 +63,10 @@ export const bugs = {
   ...consensusBugs,
   ...commitBugs,
   ...historyBugs,
-  ...blindBugs,
-  ...trialBugs,
-  ...thirdBugs,
-  ...fourthBugs,
+  ...mixedBugs1,
+  ...mixedBugs2,
+  ...mixedBugs3,
+  ...mixedBugs4,
   ...promiseBugs,
   'votes-before-majority': {
     about: 'a participant votes yes as soon as it has proposed its prepare',

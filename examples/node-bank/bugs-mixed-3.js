@@ -1,5 +1,5 @@
-// A third collection of mistakes. The first eight leave the bank stuck, and the
-// other twelve make it wrong. See bugs.js.
+// Mistakes of all kinds, for testing the search. The first eight leave the bank
+// stuck, and the other twelve make it wrong. See bugs.js.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Bank } from './bank.js';
@@ -48,7 +48,7 @@ function followsFor(replica, { epoch, item }) {
   return follows && topology.owner(item) === cluster;
 }
 
-export const thirdBugs = {
+export const mixedBugs3 = {
   'own-vote-not-counted': {
     about: 'a candidate begins its count at zero, and so needs a majority of the cluster without its own vote',
     plant: () => changeMajority((raft, majority) => (raft.role === 'candidate' ? majority + 1 : majority)),

@@ -1,5 +1,5 @@
-// Mistakes for a blind trial of the search. The first eight leave the bank stuck,
-// and the other twelve make it wrong. See bugs.js.
+// Mistakes of all kinds, for testing the search. The first eight leave the bank
+// stuck, and the other twelve make it wrong. See bugs.js.
 
 import { truncate } from 'node:fs/promises';
 import { Bank } from './bank.js';
@@ -8,7 +8,7 @@ import { Raft } from './raft.js';
 import { Replica } from './replica.js';
 import { Transactions } from './transactions.js';
 
-export const blindBugs = {
+export const mixedBugs1 = {
   'failed-inquiry-keeps-flag': {
     about: 'an inquiry that fails leaves the mark that one is under way, so there is never another',
     plant: () => {

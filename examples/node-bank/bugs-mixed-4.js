@@ -1,5 +1,5 @@
-// A fourth collection of mistakes. The first eight leave the bank stuck, and the
-// other twelve make it wrong. See bugs.js.
+// Mistakes of all kinds, for testing the search. The first eight leave the bank
+// stuck, and the other twelve make it wrong. See bugs.js.
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -43,7 +43,7 @@ function connectionBroke(error, node) {
   return !refusedByNode;
 }
 
-export const fourthBugs = {
+export const mixedBugs4 = {
   // Fixed timeouts do no harm alone. The timer must start again only for a vote that is granted.
   'refused-vote-resets-timer': {
     about: 'timeouts are fixed, and each request for a vote restarts the timer, so a quick node with an old log keeps the others from campaigning',

@@ -1,4 +1,4 @@
-// More mistakes for a blind trial of the search. The first eight leave the bank
+// Mistakes of all kinds, for testing the search. The first eight leave the bank
 // stuck, and the other twelve make it wrong. See bugs.js.
 
 import { Bank } from './bank.js';
@@ -45,7 +45,7 @@ function clientOf(request) {
   return request.split('/')[0];
 }
 
-export const trialBugs = {
+export const mixedBugs2 = {
   'vote-freed-only-by-leader': {
     about: 'a node is free to vote for another when it hears of a leader, not when a new term begins',
     plant: () =>
