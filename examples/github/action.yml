@@ -14,7 +14,7 @@ inputs:
     description: Test sets, separated by blanks. They are files of the repository or, if it has none of the name, of the release
     default: testsets/course.csv
   arguments:
-    description: More arguments of client run, such as --node-cmd for a repository without paxbank.yaml
+    description: More arguments of paxbank run, such as --node-cmd for a repository without paxbank.yaml
     default: --deadline 10s
 
 outputs:

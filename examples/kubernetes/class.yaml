@@ -41,7 +41,7 @@ spec:
         - name: grade
           image: paxbank-grader
           # Exit code 2: some submissions need a look, which another try would not change.
-          command: [sh, -c, "client grade /class/submissions/* --suite /class/suite/suite.yaml --results /class/results --fetch --shard auto/16 || [ $? -eq 2 ]"]
+          command: [sh, -c, "paxbank grade /class/submissions/* --suite /class/suite/suite.yaml --results /class/results --fetch --shard auto/16 || [ $? -eq 2 ]"]
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -97,7 +97,8 @@ func command(ctx context.Context, c container, paths *strings.Replacer, env ...s
 // programs builds both programs and puts them into PATH.
 func programs(t *testing.T) {
 	t.Helper()
-	bin := testenv.Programs(t, "client", "server")
+	bin := testenv.Programs(t, "server")
+	testenv.Install(t, "client", filepath.Join(bin, "paxbank"))
 	t.Setenv("PATH", bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 }
 

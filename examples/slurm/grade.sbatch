@@ -11,4 +11,4 @@ shards=${SHARDS:?set it to the number of shards of the whole class}
 suite=$1
 shift
 # shellcheck disable=SC2086 # several options in one variable
-exec bin/client grade "$@" --suite "$suite" --fetch --shard "auto/$shards" ${GRADE_OPTIONS:-}
+exec bin/paxbank grade "$@" --suite "$suite" --fetch --shard "auto/$shards" ${GRADE_OPTIONS:-}

@@ -3,4 +3,4 @@
 #SBATCH --job-name=paxbank-merge
 #SBATCH --output=results/merge-%j.log
 set -euo pipefail
-exec bin/client grade merge --suite "$1"
+exec bin/paxbank grade merge --suite "$1"

@@ -3,9 +3,9 @@
 #
 #     examples/slurm/submit.sh SUITE.yaml SHARDS SUBMISSION...
 #
-# from the directory that has bin/client, on a disk that all machines share. Options for
+# from the directory that has bin/paxbank, on a disk that all machines share. Options for
 # sbatch, such as a partition or an account, go into SBATCH_PARTITION, SBATCH_ACCOUNT and so
-# on, and those for client grade into GRADE_OPTIONS.
+# on, and those for paxbank grade into GRADE_OPTIONS.
 set -euo pipefail
 [ $# -ge 3 ] || { echo "usage: $0 SUITE.yaml SHARDS SUBMISSION..." >&2; exit 64; }
 suite=$1 shards=$2

@@ -33,6 +33,7 @@ grades() { awk -F, '{print $1, $3, $4, $5, $6, $NF}' "$1/class/suite/gradebook.c
 
 echo "building"
 go build -C "$here/../.." -o "$PWD/bin/" ./client ./server
+ln -sf client bin/paxbank
 cat >suite.yaml <<END
 provide: {server: bin/server}
 sections: [{name: Basics, testset: set.csv, points: 10}]
@@ -63,7 +64,7 @@ echo "killing and requeueing task 2"
 scontrol requeue "${array}_2"
 
 echo "grading the same class without Slurm"
-bin/client grade submissions/* --suite suite.yaml --results alone $GRADE_OPTIONS >alone.log 2>&1 || fail 1 "that failed; see $PWD/alone.log"
+bin/paxbank grade submissions/* --suite suite.yaml --results alone $GRADE_OPTIONS >alone.log 2>&1 || fail 1 "that failed; see $PWD/alone.log"
 await "the end of all jobs" no_jobs
 
 [ "$(grep -c 'shard 2 of 4' "$log")" -ge 2 ] || fail 1 "task 2 did not begin again; see $PWD/$log"
