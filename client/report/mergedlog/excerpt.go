@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"paxbank/client/support/lists"
 )
 
 // Bounds of an excerpt.
@@ -13,6 +15,8 @@ const (
 	maxListed = 300 // with the folded ones
 	// maxAlike is how many lines of a node are shown that differ only in their numbers, as heartbeats do.
 	maxAlike = 3
+	// maxFaults is how many faults are shown wherever they are. One long before a request may still be its cause.
+	maxFaults = 10
 	// relatedReach is how many times further away than a general line a related one is still shown.
 	relatedReach = 8
 	// leadIn is how long before the first blamed request the excerpt begins.
@@ -38,6 +42,7 @@ func Excerpt(lines []Line, blamed []int, bystanders []string) (list []Quoted) {
 		}
 	}
 	choose(all)
+	showFaults(all, subject)
 	for _, c := range all {
 		if c.listed {
 			list = append(list, Quoted{Line: c.Line, Blamed: c.relevance == ofBlamed, Folded: !c.shown})
@@ -79,6 +84,15 @@ func choose(all []*candidate) {
 			shown++
 		}
 		c.listed = c.shown || i < maxListed-maxShown
+	}
+}
+
+// showFaults adds the faults that are nearest to the blamed requests, whatever the nodes have printed around them.
+func showFaults(all []*candidate, subject *subject) {
+	faults := lists.Filtered(all, func(c *candidate) bool { return isFault(c.Line) && subject.relevanceOfMark(c.Line) != unrelated })
+	slices.SortStableFunc(faults, func(a, b *candidate) int { return cmp.Compare(a.distance, b.distance) })
+	for _, c := range lists.First(faults, maxFaults) {
+		c.shown, c.listed = true, true
 	}
 }
 

@@ -71,3 +71,14 @@ func TestHeartbeatsDoNotBuryARareLine(t *testing.T) {
 		t.Errorf("%d of %d lines are listed, and these shown: %q", len(excerpt), len(lines), got)
 	}
 }
+
+func TestAnEarlyFaultIsShownBeforeAFlood(t *testing.T) {
+	const fault = "line 5: Kill(c1.leader): n1 killed"
+	lines := []Line{{0, "", fault}, {time.Minute, "", "line 7: (12, 45, 2) is sent"}}
+	for i := range 2 * maxListed {
+		lines = append(lines, Line{time.Minute, fmt.Sprint("n", i), "12->45 has failed"})
+	}
+	if got := shownOf(Excerpt(lines, []int{7}, nil)); got[0] != fault {
+		t.Errorf("the excerpt begins with %q", got[0])
+	}
+}

@@ -55,3 +55,8 @@ func resentIn(l Line) (line int, ok bool) {
 	line, _ = strconv.Atoi(m[1]) // 0 if it is absurd
 	return line, true
 }
+
+// isFault reports whether a line marks a command of the test set that is no request.
+func isFault(l Line) bool {
+	return l.Node == "" && strings.HasPrefix(l.Text, linePlace) && !requestMark.MatchString(l.Text)
+}

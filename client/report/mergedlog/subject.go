@@ -52,8 +52,7 @@ func subjectOf(lines []Line, blamed []int) *subject {
 	var firstRow, firstBlamed time.Duration
 	for _, l := range slices.Backward(lines) {
 		r, isRequest := requestIn(l)
-		isFault := !isRequest && l.Node == "" && strings.HasPrefix(l.Text, linePlace)
-		if isFault || r.line > 0 {
+		if isFault(l) || r.line > 0 {
 			firstRow = l.At
 		}
 		if r.line > 0 && slices.Contains(blamed, r.line) {
