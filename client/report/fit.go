@@ -145,13 +145,17 @@ func Wrap(text string, columns int) string {
 
 // Clip cuts a line that is longer than columns, and ends it with an ellipsis.
 func Clip(line string, columns int) string {
+	const digits = "0123456789"
 	if widthOf(line) <= columns {
 		return line
 	}
 	if columns <= 1 {
 		return "…"
 	}
-	head, _ := splitAt(line, columns-1)
+	head, rest := splitAt(line, columns-1)
+	if strings.IndexAny(rest, digits) == 0 { // a part of a number would read as another one
+		head = strings.TrimRight(head, digits)
+	}
 	return head + "…"
 }
 

@@ -14,7 +14,7 @@ import (
 )
 
 func TestClip(t *testing.T) {
-	for line, want := range map[string]string{"": "", "µµµµ": "µµµµ", "µµµµµ": "µµµ…"} {
+	for line, want := range map[string]string{"": "", "µµµµ": "µµµµ", "µµµµµ": "µµµ…", "a 14 s": "a …", "140 s": "140…"} {
 		if got := Clip(line, 4); got != want {
 			t.Errorf("%q: %q, want %q", line, got, want)
 		}

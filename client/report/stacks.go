@@ -45,7 +45,11 @@ func (p *printer) stacks(facts *record.Stall, room int) {
 
 // stacksOf returns at most some lines with the stacks of nodes that have the same. It returns none if no stack fits.
 func (p *printer) stacksOf(nodes []record.StalledNode, room int) []string {
-	title := fmt.Sprintf("Stacks of %s, innermost call first (all are in nodes/%s.log):", idsOf(nodes), nodes[0].ID)
+	logs := "nodes/" + nodes[0].ID + ".log"
+	if len(nodes) > 1 {
+		logs = "nodes/*.log"
+	}
+	title := fmt.Sprintf("Stacks of %s, innermost call first (all are in %s):", idsOf(nodes), logs)
 	lines := fitFact("  ", title, p.stallWidth())
 	titleLines := len(lines)
 
