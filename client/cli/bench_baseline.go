@@ -53,6 +53,9 @@ func (c *benchCommand) save(wasBusy bool) error {
 	return nil
 }
 
+// replacedSuffix matches what unusedName adds.
+var replacedSuffix = regexp.MustCompile(`@\d+$`)
+
 // unusedName returns the first of path@1, path@2 and so on that does not exist. --save takes no such name.
 func unusedName(path string) string {
 	for n := 1; ; n++ {
@@ -114,7 +117,7 @@ func (c *benchCommand) openCompared(d *cli) (all []*bench.Stored, err error) {
 
 // locate returns the directory that a value of --compare stands for. A saved name comes before a directory.
 func (c *benchCommand) locate(given string) (string, error) {
-	isName := baselineName.MatchString(given)
+	isName := baselineName.MatchString(replacedSuffix.ReplaceAllString(given, ""))
 	switch {
 	case isName && exists(c.savedDir(given)):
 		return c.savedDir(given), nil

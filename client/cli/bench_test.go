@@ -259,8 +259,10 @@ func TestABaselineStaysWhereItIs(t *testing.T) {
 	if testenv.ReadFile(t, filepath.Join(p.dir, "results/bench/saved/main@1/bench.json")) != saved {
 		t.Error("the replaced baseline is lost")
 	}
-	if _, stderr := p.expect(64, "--compare results/bench/saved/main@1/bench.json"); !strings.Contains(stderr, "add --attach") {
-		t.Error(stderr)
+	for _, replaced := range []string{"main@1", "results/bench/saved/main@1/bench.json"} {
+		if _, stderr := p.expect(64, "--compare "+replaced); !strings.Contains(stderr, "add --attach") {
+			t.Error(stderr)
+		}
 	}
 	for _, refused := range []string{"--save ../up", "--save=", "--compare=", "--compare main --compare="} {
 		p.expect(64, attach+refused)
