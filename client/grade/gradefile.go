@@ -126,8 +126,9 @@ func (f *gradeFile) update(ctx context.Context) error {
 	}
 	if was, is := score.Text(f.last.Score), score.Text(f.grade.Score); was != is {
 		f.class.Progress("")
-		f.class.Note("%s: %s of %s points by the current suite (before: %s); nothing was run",
-			escape.Text(f.grade.Submission), textfmt.OrNoScore(is), score.Format(f.grade.Max), textfmt.OrNoScore(was))
+		points := textfmt.If(is != "", "%s of %s points", is, score.Format(f.grade.Max))
+		f.class.Note("%s: %s by the current suite (before: %s); nothing was run",
+			escape.Text(f.grade.Submission), textfmt.OrNoScore(points), textfmt.OrNoScore(was))
 	}
 	return nil
 }

@@ -23,6 +23,10 @@ const trialLimit = 50 * time.Second
 
 const wouldWait = "Grading would give it no score: "
 
+// fieldNotLearned keeps staff from describing a wrong program again and again.
+const fieldNotLearned = "A field is learned only from right answers. If the program prints wrong ones, " +
+	"write the field yourself (docs/reference/console-output.md)."
+
 // trial is a grading of a few sets, whose results are thrown away.
 type trial struct {
 	part      suite.Trial
@@ -67,7 +71,11 @@ func (o *Opened) Try(ctx context.Context) (lines []string, fits bool, err error)
 	g.Suite.Sections[0].Score(r) // a few sets say nothing of the whole submission's conduct
 	lines, obstacle := t.verdicts(r)
 	if obstacle != "" {
-		return append(lines, wouldWait+obstacle), onlyNeedsPerson(r), nil
+		lines = append(lines, wouldWait+obstacle)
+		if r.Reason() == score.FieldMissing {
+			lines = append(lines, fieldNotLearned)
+		}
+		return lines, onlyNeedsPerson(r), nil
 	}
 	description, err := transcript.ParseConsole(o.Description, []byte(r.Console))
 	if err != nil {

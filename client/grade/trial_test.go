@@ -15,6 +15,7 @@ import (
 	"paxbank/client/grade/score"
 	"paxbank/client/grade/suite"
 	"paxbank/client/grade/worker"
+	"paxbank/client/judge/gap"
 	"paxbank/client/judge/result"
 	"paxbank/client/support/sandbox"
 	"paxbank/internal/testenv"
@@ -54,6 +55,7 @@ func TestWhatATrialSays(t *testing.T) {
 	const typed = "start: sh bank.sh\ntype: {transfer: '{from} {to} {amount}'}\nask: [db]\n"
 	pass, fail := score.SetRun{Verdict: result.Pass}, score.SetRun{Verdict: result.Fail, Note: "money is lost"}
 	unread, local := score.SetRun{Verdict: result.Unknown, Doubt: "unread"}, score.SetRun{Verdict: result.Unknown, Reason: "local-execution"}
+	unshown := score.SetRun{Verdict: result.Pass, NotJudged: []gap.Gap{{Kind: string(gap.ReadPattern)}}}
 	fresh, kept := labSuite("fresh", ""), labSuite("kept", ", repeats: 2")
 	for name, c := range map[string]struct {
 		suite, description string
@@ -65,6 +67,7 @@ func TestWhatATrialSays(t *testing.T) {
 		"every run has its start": {kept, oddConsole, []score.SetRun{pass, pass}, "set 2: pass\nAt this pace the whole suite takes about 34 s", true},
 		"a bug can be graded":     {kept, oddConsole, []score.SetRun{pass, fail}, "set 2: fail; money is lost", true},
 		"it does not fit":         {fresh, oddConsole, []score.SetRun{unread}, "no score: it does not work with its description", false},
+		"it lacks a field":        {fresh, oddConsole, []score.SetRun{unshown}, fieldNotLearned, false},
 		"it needs a person":       {fresh, oddConsole, []score.SetRun{local}, "no score: paxbank cannot judge local execution", true},
 		"it is slow":              {kept, oddConsole, nil, "set 1: no verdict within 50 s", true},
 		"a later set needs more":  {fresh, typed, []score.SetRun{pass}, "add `fail`", false},
