@@ -10,7 +10,7 @@ import (
 
 // Number is the version of both programs. It is raised right after a release, so a commit between two releases has
 // the number of the later one.
-const Number = "0.15.0"
+const Number = "0.16.0"
 
 // Line returns what --version prints for the "client" or the "server".
 func Line(program string) string {
