@@ -79,7 +79,7 @@ type Entry struct {
 	// Txn is the attempt. An intra-shard transfer has only its Request set.
 	Txn ids.Txn
 	// PeerSeq of a C is the participant's sequence number. The first entry of a transfer
-	// and a tombstone contain the version of the sender's item here, unless it is 1.
+	// and a tombstone contain the version of the sender's item here. A stored 0 means 1.
 	PeerSeq   uint64
 	DoneBelow uint64
 	// Transfer of a KindMove entry is the item, its version at the new cluster, and its
@@ -87,7 +87,7 @@ type Entry struct {
 	Transfer ids.Transfer
 	Age      ids.Age
 	// Since is the commit index that the client knew before its first request. It is 0
-	// as long as sessions have no bounds: older servers do not know it.
+	// as long as sessions have no bounds.
 	Since uint64
 	// Ended are the transactions of a KindEnd entry.
 	Ended []ids.Txn

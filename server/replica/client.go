@@ -221,7 +221,7 @@ func forgottenMessage(client uint64) string {
 }
 
 // since returns what the first entry of a request carries. Before the entry with the bounds
-// it is not needed, and older servers do not know it.
+// it is 0: a checkpoint of a bank without bounds has no room for it.
 func (r *Replica) since(req *request) uint64 {
 	if !r.checksSince() {
 		return 0
@@ -287,7 +287,7 @@ func (req *request) String() string {
 func (r *Replica) proposeIntra(req *request) {
 	req.state, req.waiter = stateProposed, nil
 	r.propose(&bank.Entry{Kind: bank.KindTransfer, Txn: ids.Txn{Request: req.id}, DoneBelow: req.doneBelow, Since: r.since(req),
-		PeerSeq: req.namedVersion(), Transfer: req.transfer, Age: req.age})
+		PeerSeq: uint64(req.version), Transfer: req.transfer, Age: req.age})
 }
 
 // proceedIntra proposes an intra-shard transfer that has waited. Its items are
@@ -483,7 +483,7 @@ func (r *Replica) resolve(e *Event) {
 func (r *Replica) proposeTombstone(req *request) {
 	req.state, req.tombstone, req.attempt, req.waiter = stateProposed, true, nil, nil
 	r.propose(&bank.Entry{Kind: bank.KindTombstone, Txn: ids.Txn{Request: req.id}, DoneBelow: req.doneBelow, Since: r.since(req),
-		PeerSeq: req.namedVersion(), Transfer: ids.Transfer{From: req.item}})
+		PeerSeq: uint64(req.version), Transfer: ids.Transfer{From: req.item}})
 }
 
 func (r *Replica) validate(t ids.Transfer) string {

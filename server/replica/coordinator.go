@@ -113,7 +113,7 @@ func (r *Replica) advanceAttempt(a *attempt) {
 			r.sendPrepare(a)
 		case twopc.ActProposePrepare:
 			r.propose(&bank.Entry{Kind: a.kind, Phase: bank.PhasePrepare, Role: bank.RoleCoordinator,
-				PeerSeq: a.request.namedVersion(), Txn: a.Txn, Peer: a.Peer, DoneBelow: a.request.doneBelow, Since: r.since(a.request), Transfer: a.Transfer, Age: a.Age})
+				PeerSeq: uint64(a.request.version), Txn: a.Txn, Peer: a.Peer, DoneBelow: a.request.doneBelow, Since: r.since(a.request), Transfer: a.Transfer, Age: a.Age})
 		case twopc.ActProposeCommit:
 			a.retry.timer.stop()
 			r.propose(&bank.Entry{Kind: a.kind, Phase: bank.PhaseCommit, Role: bank.RoleCoordinator,

@@ -176,15 +176,6 @@ func (r *Replica) mayResolve(c call, item int64, version uint32) bool {
 	return false
 }
 
-// namedVersion returns what the first entry of a transfer carries as its version. It is 0
-// for items that never moved, because older servers do not know it.
-func (req *request) namedVersion() uint64 {
-	if req.move || req.version == 1 {
-		return 0
-	}
-	return uint64(req.version)
-}
-
 // contentsText describes what a session remembers of a request.
 func contentsText(t ids.Transfer) string {
 	if t.Amount == 0 {

@@ -9,7 +9,7 @@ const (
 	// them. The entry brings all sessions into an order, which takes long if there are many.
 	boundsEarly = 32
 	// filterEarly is the same for the filter of forgotten clients. It comes later, because
-	// older servers cannot read the log from then on, but before the requests in progress
+	// it takes up to 16 MiB, but before the requests in progress
 	// can make the bank forget a client.
 	filterEarly = 4
 )

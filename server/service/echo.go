@@ -18,7 +18,7 @@ type pendingEcho struct {
 }
 
 // echo waits until all that another node of the cluster has sent so far has arrived. It asks
-// with MEET, which older versions answer too, and whose answer the replica ignores.
+// with MEET, whose answer the replica ignores.
 func (e *eventLoop) echo(ctx context.Context, to ids.Node) error {
 	p := pendingEcho{ctx: ctx, round: rand.Uint64(), answered: make(chan struct{})}
 	err := e.do(ctx, "a message to its leader", func() {
