@@ -14,8 +14,7 @@ import (
 // starterGo is the Go that the starter needs. Builds on Gradescope cannot download a newer one.
 const starterGo = "1.27"
 
-// starterModules are what the Go starter requires, today and in the last two releases. A class keeps the starter
-// with which it began, also when staff upgrade.
+// starterModules are what the Go starter requires.
 var starterModules = []string{
 	"google.golang.org/grpc@v1.86.0",
 	"google.golang.org/protobuf@v1.36.12",
@@ -23,13 +22,6 @@ var starterModules = []string{
 	"golang.org/x/sys@v0.51.0",
 	"golang.org/x/text@v0.45.0",
 	"google.golang.org/genproto/googleapis/rpc@v0.0.0-20261221170044-6871568f69e5",
-
-	// 0.13.0
-	"google.golang.org/grpc@v1.85.0",
-	"golang.org/x/net@v0.62.0",
-	"golang.org/x/sys@v0.49.0",
-	"golang.org/x/text@v0.43.0",
-	"google.golang.org/genproto/googleapis/rpc@v0.0.0-20260817212433-ac3dfec99bb1",
 }
 
 // checkGoArchive returns an error unless the Go in an archive of go.dev/dl can build the starter.

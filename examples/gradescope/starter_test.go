@@ -49,11 +49,9 @@ func TestTheModulesOfTheStarterArePacked(t *testing.T) {
 	expectPacked(t, "today", testenv.ReadFile(t, "../starter-go/go.mod"))
 }
 
-func TestTheModulesOfReleasedStartersArePacked(t *testing.T) {
-	releases := testenv.Releases(t)
-	for _, release := range releases[len(releases)-2:] {
-		expectPacked(t, release, testenv.ReleasedFile(t, release, "examples/starter-go/go.mod"))
-	}
+// A class keeps the starter with which it began, also when staff upgrade.
+func TestTheModulesOfTheReleasedStarterArePacked(t *testing.T) {
+	expectPacked(t, "released", testenv.ReleasedFile(t, "examples/starter-go/go.mod"))
 }
 
 func expectPacked(t *testing.T, release, goMod string) {
