@@ -52,7 +52,7 @@ RUN CGO_ENABLED=0 go build -trimpath -tags=pebblegozstd -o /out/ ./client ./serv
 
 # A node of the reference bank.
 FROM ${BASE} AS bank
-COPY --from=build /out/server /usr/local/bin/server
+COPY --from=build /out/server /usr/local/bin/paxbank-server
 USER 65532:65532
 
 # The grader. It has nothing of the reference server. It is root, so that it can run each program
@@ -60,6 +60,5 @@ USER 65532:65532
 FROM compilers AS grader
 COPY --from=build /out/client /usr/local/bin/paxbank
 COPY examples/container/entrypoint.sh /usr/local/libexec/
-RUN ln -s paxbank /usr/local/bin/client
 WORKDIR /class
 ENTRYPOINT ["tini", "-g", "--", "sh", "/usr/local/libexec/entrypoint.sh"]

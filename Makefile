@@ -1,4 +1,4 @@
-# make            build bin/paxbank and bin/paxbank-server, also named bin/client and bin/server
+# make            build bin/paxbank and bin/paxbank-server
 # make install    install paxbank and paxbank-server; PREFIX=~/.local, DESTDIR=
 # make test       the quick suite, go test ./...; TESTFLAGS=-count=1 without the cache, TESTFLAGS=-race
 # make test-all   also the long tests, with the race detector where goroutines share memory (TIMEOUT=15m for a package)
@@ -69,8 +69,7 @@ build:
 BINDIR = $(DESTDIR)$(if $(filter ~%,$(firstword $(PREFIX))),$(patsubst ~%,$(HOME)%,$(PREFIX)),$(PREFIX))/bin
 install: build
 	mkdir -p "$(BINDIR)"
-	install -m 755 bin/client "$(BINDIR)/paxbank"
-	install -m 755 bin/server "$(BINDIR)/paxbank-server"
+	install -m 755 bin/paxbank bin/paxbank-server "$(BINDIR)"
 
 # By default, every program with the race detector waits for a second at its end.
 export GORACE ?= atexit_sleep_ms=10
@@ -234,7 +233,7 @@ site:
 e2e:
 	.ci/e2e
 
-BUILT = client server paxbank paxbank-server peer-hashicorp-raft peer-dragonboat peer-table gradescope.zip release site \
+BUILT = paxbank paxbank-server peer-hashicorp-raft peer-dragonboat peer-table gradescope.zip release site \
 	test-all.json test-container.json .build.*
 clean:
 	rm -rf $(addprefix bin/,$(BUILT))

@@ -11,7 +11,7 @@ import (
 	"paxbank/internal/topology"
 )
 
-const certificatesUsage = `usage: server certificates DIR [--topology FILE]
+const certificatesUsage = `usage: paxbank-server certificates DIR [--topology FILE]
 
 Creates a test authority in DIR, which must be empty or not exist, and below it one
 directory for --tls for every node of the topology (without one, of the default
@@ -21,7 +21,7 @@ bank), and for driver (what the client needs), client, control and inspect.
 // certificates runs the command of that name.
 func certificates(args []string, stderr io.Writer) error {
 	var file string
-	fs := flag.NewFlagSet("server certificates", flag.ContinueOnError)
+	fs := flag.NewFlagSet("paxbank-server certificates", flag.ContinueOnError)
 	fs.SetOutput(io.Discard)
 	fs.StringVar(&file, "topology", "", "")
 	var dirs []string
@@ -31,7 +31,7 @@ func certificates(args []string, stderr io.Writer) error {
 			fmt.Fprint(stderr, certificatesUsage)
 			return err
 		case err != nil:
-			return fail(exitUsage, "%v; see server certificates --help", err)
+			return fail(exitUsage, "%v; see paxbank-server certificates --help", err)
 		}
 		if fs.NArg() == 0 {
 			break
@@ -39,7 +39,7 @@ func certificates(args []string, stderr io.Writer) error {
 		dirs = append(dirs, fs.Arg(0)) // flags may follow
 	}
 	if len(dirs) != 1 || dirs[0] == "" {
-		return fail(exitUsage, "the directory is missing: server certificates DIR --topology FILE")
+		return fail(exitUsage, "the directory is missing: paxbank-server certificates DIR --topology FILE")
 	}
 	topo := topology.Default()
 	if file != "" {

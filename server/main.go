@@ -2,11 +2,11 @@
 // replicates every change to the other nodes of its cluster, and serves the gRPC
 // services Bank, Control and Inspect.
 //
-//	server --id n1 --listen 127.0.0.1:7001 --data DIR
+//	paxbank-server --id n1 --listen 127.0.0.1:7001 --data DIR
 //	       [--topology FILE [--new | --accept-loss]] [--early-release]
 //	       [--tls DIR] [--metrics ADDR [--pprof]] [--log-level warn] [--log-json]
-//	server --check --topology FILE
-//	server certificates DIR [--topology FILE]
+//	paxbank-server --check --topology FILE
+//	paxbank-server certificates DIR [--topology FILE]
 //
 // Without --topology it waits to be configured over gRPC. The exit code is 0 after a
 // signal, 64 if the command line or the topology file is invalid, 69 if it cannot
@@ -99,8 +99,8 @@ type options struct {
 	check             bool
 }
 
-const usage = `usage: server --id n1 --listen ADDR --data DIR [flags]
-       server certificates DIR [--topology FILE]
+const usage = `usage: paxbank-server --id n1 --listen ADDR --data DIR [flags]
+       paxbank-server certificates DIR [--topology FILE]
 
 One node of the bank. Without --topology it waits until it is configured over gRPC.
 
@@ -128,7 +128,7 @@ One node of the bank. Without --topology it waits until it is configured over gR
 
 Calls of Control need the token in PAXBANK_CONTROL_TOKEN, if it is set. With
 --topology, and neither that token nor --tls, Control answers only Status.
-server certificates creates a test authority in DIR, and below it a directory for
+"certificates" creates a test authority in DIR, and below it a directory for
 --tls for every node (without a topology, those of the default bank) and for the
 client.
 `
@@ -136,7 +136,7 @@ client.
 func parse(args []string, stderr io.Writer) (options, error) {
 	var o options
 	level := "warn"
-	fs := flag.NewFlagSet("server", flag.ContinueOnError)
+	fs := flag.NewFlagSet("paxbank-server", flag.ContinueOnError)
 	fs.SetOutput(io.Discard) // errors are printed in one line instead
 	fs.StringVar(&o.id, "id", "", "")
 	fs.StringVar(&o.listen, "listen", "", "")
@@ -158,9 +158,9 @@ func parse(args []string, stderr io.Writer) (options, error) {
 		fmt.Fprint(stderr, usage)
 		return o, err
 	case err != nil:
-		return o, fail(exitUsage, "%v; see server --help", err)
+		return o, fail(exitUsage, "%v; see paxbank-server --help", err)
 	case fs.NArg() > 0:
-		return o, fail(exitUsage, "unexpected argument %q; see server --help", fs.Arg(0))
+		return o, fail(exitUsage, "unexpected argument %q; see paxbank-server --help", fs.Arg(0))
 	case o.check && o.topology == "":
 		return o, fail(exitUsage, "--check needs --topology FILE")
 	case o.version, o.check:
@@ -168,7 +168,7 @@ func parse(args []string, stderr io.Writer) (options, error) {
 	}
 	for _, f := range []struct{ name, value string }{{"id", o.id}, {"listen", o.listen}, {"data", o.data}} {
 		if f.value == "" {
-			return o, fail(exitUsage, "--%s is missing; see server --help", f.name)
+			return o, fail(exitUsage, "--%s is missing; see paxbank-server --help", f.name)
 		}
 	}
 	if o.logLevel.UnmarshalText([]byte(level)) != nil {
@@ -178,7 +178,7 @@ func parse(args []string, stderr io.Writer) (options, error) {
 		return o, fail(exitUsage, "--listen %s: %v", o.listen, err)
 	}
 	if o.tls == "" && !onlyLocal(o.listen) {
-		return o, fail(exitUsage, "--listen %s can be reached from other machines, which needs mutual TLS: add --tls DIR (server certificates DIR creates one), or listen on 127.0.0.1", o.listen)
+		return o, fail(exitUsage, "--listen %s can be reached from other machines, which needs mutual TLS: add --tls DIR (paxbank-server certificates DIR creates one), or listen on 127.0.0.1", o.listen)
 	}
 	if o.newBank && o.topology == "" {
 		return o, fail(exitUsage, "--new needs --topology FILE")

@@ -19,7 +19,7 @@ import (
 // wrote and was killed in: storedTransfers local transfers with checkpoints between them, and
 // a cross-shard transfer that is prepared. To add one:
 //
-//	STORED_SERVER=/path/to/server STORED_RELEASE=name go test ./server -run TestStoredDirectories
+//	STORED_SERVER=/path/to/paxbank-server STORED_RELEASE=name go test ./server -run TestStoredDirectories
 const storedTransfers = 25
 
 // storedNode is a process of a bank with two clusters of one node.

@@ -79,7 +79,7 @@ func withoutChance(text string) string {
 
 func TestDemoOnATerminal(t *testing.T) {
 	testenv.Long(t)
-	dir, client := t.TempDir(), filepath.Join(testenv.Programs(t, "client", "server"), "client")
+	dir, client := t.TempDir(), filepath.Join(testenv.Programs(t, "client", "server"), "paxbank")
 	testenv.WriteFiles(t, dir, map[string]string{
 		"demo.csv":          demoTestSet + strings.Repeat(",(7),,\n", 24) + ",\"(9, 8, 11)\",,\n",
 		"demo.expected.csv": "3,balance,7,9,1\n",

@@ -52,7 +52,7 @@ var examples = map[string][]example{
 		{"diff testsets/course.csv results/course/latest", "run a test set again, and compare with its last run"},
 		{"diff before/course/latest results/course/latest", "compare two stored runs; the first was run with --results before"},
 		{"diff testsets/course.csv", "compare your bank with the reference server"},
-		{`diff testsets/course.csv --b "bin/server --id {id} --listen {listen} --data {data}"`, "compare another program with the reference server"},
+		{`diff testsets/course.csv --b "bin/paxbank-server --id {id} --listen {listen} --data {data}"`, "compare another program with the reference server"},
 	},
 	"adapter": {
 		{"adapter --id {id} --listen {listen} --data {data} python3 node.py", "as the node command in paxbank.yaml"},

@@ -34,7 +34,7 @@ done`,
 	"submissions/bob/output.txt": "Set 1\n",
 	"submissions/cy/output.txt":  "Set 1\n",
 	"submissions/di/output.txt":  "Set 1\n",
-	"paxbank.yaml":               "node: bin/server --id {id} --listen {listen} --data {data}\n",
+	"paxbank.yaml":               "node: bin/paxbank-server --id {id} --listen {listen} --data {data}\n",
 	"roster.csv":                 "ID,Lab 3\nann,\n",
 	// Nodes in other languages that are still starting.
 	"bin/python3": "#!/bin/sh\nexec cat 3>&1 >/dev/null\n",
@@ -70,7 +70,7 @@ func usersDirectory(t *testing.T) string {
 		}
 	}
 	for _, program := range []string{"client", "server"} {
-		testenv.Install(t, program, filepath.Join(dir, "bin", program))
+		testenv.Install(t, program, filepath.Join(dir, "bin", testenv.ProgramName(program)))
 	}
 	testenv.Run(t, dir, "sh", "-c", "chmod +x bank-client bin/*")
 	return dir
@@ -89,13 +89,13 @@ func runExample(t *testing.T, dir, args string) {
 	case strings.HasPrefix(args, "grade"):
 		args += " --slow-machine-ok" // other tests are running
 	case strings.HasPrefix(args, "regrade results/course") || args == "view": // the last run may have been interrupted
-		testenv.Try(t, dir, "bin/client", "run", "testsets/course.csv", "--sets", "1")
+		testenv.Try(t, dir, "bin/paxbank", "run", "testsets/course.csv", "--sets", "1")
 	case strings.HasPrefix(args, "diff ") && strings.Contains(args, "results/course"):
-		testenv.Try(t, dir, "bin/client", "run", "testsets/course.csv", "--sets", "1", "--results", "before")
-		testenv.Try(t, dir, "bin/client", "run", "testsets/course.csv", "--sets", "1")
+		testenv.Try(t, dir, "bin/paxbank", "run", "testsets/course.csv", "--sets", "1", "--results", "before")
+		testenv.Try(t, dir, "bin/paxbank", "run", "testsets/course.csv", "--sets", "1")
 	case strings.Contains(args, "--compare"): // the example of --save was interrupted, and a busy machine saves nothing
 		const small = "--clusters 1 --nodes-per-cluster 1 --clients 1 --inflight 1 --transactions 20"
-		testenv.Run(t, dir, "sh", "-c", "bin/client bench --repeat 6 "+small+" && mkdir -p results/bench/saved/main && "+
+		testenv.Run(t, dir, "sh", "-c", "bin/paxbank bench --repeat 6 "+small+" && mkdir -p results/bench/saved/main && "+
 			"cp results/bench/latest/bench.json results/bench/saved/main")
 	case strings.HasPrefix(args, "describe"):
 		testenv.Run(t, dir, "sh", "-c", "mkdir -p ann late-ed && cp bank-client ann && cp bank-client late-ed")
@@ -108,7 +108,7 @@ func runExample(t *testing.T, dir, args string) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), limit)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, "sh", "-c", `unset DISPLAY WAYLAND_DISPLAY; PATH=$PWD/bin:$PATH; exec client `+args)
+	cmd := exec.CommandContext(ctx, "sh", "-c", `unset DISPLAY WAYLAND_DISPLAY; PATH=$PWD/bin:$PATH; exec paxbank `+args)
 	cmd.Dir, cmd.Stdin, cmd.WaitDelay = dir, strings.NewReader(typed), time.Minute
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	out, err := cmd.CombinedOutput()
@@ -117,6 +117,6 @@ func runExample(t *testing.T, dir, args string) {
 	verdict := code == result.ExitPass || code == result.ExitFail || code == result.ExitUnknown
 	interrupted := openEnded.MatchString(args) && ctx.Err() != nil && code != result.ExitUsage
 	if !verdict && !interrupted {
-		t.Errorf("client %s: %v\n%s", args, err, out)
+		t.Errorf("paxbank %s: %v\n%s", args, err, out)
 	}
 }

@@ -68,7 +68,7 @@ func timeCommands(b *testing.B, client string, sets int, kept, failing bool) map
 
 // BenchmarkTenTimesTheSets reports how much longer each command takes for 300 sets than for 30.
 func BenchmarkTenTimesTheSets(b *testing.B) {
-	client := filepath.Join(testenv.Programs(b, "client"), "client")
+	client := testenv.Program(b, "client")
 	sizes := testenv.Sizes(1, 30)
 	sets := sizes[len(sizes)-1]
 	for _, name := range []string{"fresh-passing", "fresh-failing", "kept-passing", "kept-failing"} {

@@ -15,7 +15,7 @@ import (
 // clientSays runs the client beside the reference server, and checks its exit code and output.
 func clientSays(t *testing.T, dir string, code int, args []string, wanted ...string) string {
 	t.Helper()
-	out, got := testenv.Try(t, dir, append([]string{filepath.Join(testenv.Programs(t, "client", "server"), "client")}, args...)...)
+	out, got := testenv.Try(t, dir, append([]string{filepath.Join(testenv.Programs(t, "client", "server"), "paxbank")}, args...)...)
 	if got != code {
 		t.Fatalf("%q: exit code %d, want %d\n%s", args, got, code, out)
 	}

@@ -14,7 +14,7 @@ func runWalkthrough(t *testing.T, flags ...string) string {
 	t.Helper()
 	testenv.Long(t)
 	args := append([]string{"run", "../../testsets/walkthrough.csv", "--sets", "1", "--results", t.TempDir()}, flags...)
-	out, err := exec.CommandContext(t.Context(), filepath.Join(testenv.Programs(t, "client", "server"), "client"), args...).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), filepath.Join(testenv.Programs(t, "client", "server"), "paxbank"), args...).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}

@@ -31,7 +31,7 @@ func TestMutualTLS(t *testing.T) {
 		return string(out), cmd.ProcessState.ExitCode()
 	}
 	for _, certs := range []string{"certs", "foreign"} {
-		if out, code := run("server", "certificates", certs); code != 0 {
+		if out, code := run("paxbank-server", "certificates", certs); code != 0 {
 			t.Fatal(out)
 		}
 	}
@@ -40,7 +40,7 @@ func TestMutualTLS(t *testing.T) {
 	}
 	flags := []string{"run", "set.csv", "--clusters", "2", "--nodes-per-cluster", "1", "--items", "6000"}
 	with := func(more ...string) []string { return append(append([]string(nil), flags...), more...) }
-	if out, code := run("client", with("--tls", "certs/driver", "--fault", "kill")...); code != 0 || !strings.Contains(out, "set.csv: pass") {
+	if out, code := run("paxbank", with("--tls", "certs/driver", "--fault", "kill")...); code != 0 || !strings.Contains(out, "set.csv: pass") {
 		t.Errorf("exit %d\n%s", code, out)
 	}
 	// Neither the generated token nor the user's may be in the results.
@@ -74,7 +74,7 @@ func TestMutualTLS(t *testing.T) {
 		{with("--tls", "certs"), 64, "client: --tls: certs/cert.pem: no such file or directory"},
 		{with("--tls", "certs/driver", "--sandbox", "auto"), 64, "client: --sandbox and --tls exclude each other"},
 	} {
-		out, code := run("client", c.args...)
+		out, code := run("paxbank", c.args...)
 		if code != c.code || !strings.Contains(out, c.want) {
 			t.Errorf("%q: exit %d, want %d and %q\n%s", c.args, code, c.code, c.want, out)
 		}
@@ -85,7 +85,7 @@ func TestMutualTLS(t *testing.T) {
 	if err := os.Rename(filepath.Join(dir, "certs", "n1")+".new", filepath.Join(dir, "certs", "n1")); err != nil {
 		t.Fatal(err)
 	}
-	if out, code := run("client", with("--tls", "certs/driver")...); code != 69 || !strings.Contains(out, "the certificate is of another authority") {
+	if out, code := run("paxbank", with("--tls", "certs/driver")...); code != 69 || !strings.Contains(out, "the certificate is of another authority") {
 		t.Errorf("a node of another authority: exit %d\n%s", code, out)
 	}
 }

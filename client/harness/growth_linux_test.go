@@ -49,7 +49,7 @@ func (w work) cost(b *testing.B, programs string) map[string]float64 {
 // costOf runs paxbank in a directory that has t.csv, and returns what it took without the nodes, by unit.
 func costOf(b *testing.B, programs, dir string, args ...string) map[string]float64 {
 	var out strings.Builder
-	cmd := exec.CommandContext(b.Context(), filepath.Join(programs, "client"), args...)
+	cmd := exec.CommandContext(b.Context(), filepath.Join(programs, "paxbank"), args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &out, &out
 	if err := cmd.Start(); err != nil {
 		b.Fatal(err)

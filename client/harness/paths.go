@@ -52,7 +52,7 @@ func shortenPathInWord(word string) string {
 	return openingQuotes + Relative(path)
 }
 
-// Program returns what a user types in the working directory to start this program, such as "paxbank" or "bin/client".
+// Program returns what a user types in the working directory to start this program, such as "paxbank" or "bin/paxbank".
 func Program() string {
 	path := os.Args[0]
 	if !filepath.IsAbs(path) {

@@ -2,11 +2,11 @@
 # Makes a class in a directory, to try the grader with:
 #
 #     examples/class/generate.sh DIR
-#     bin/client grade DIR/* --suite examples/class/suite.yaml
+#     bin/paxbank grade DIR/* --suite examples/class/suite.yaml
 #
 # Four are right, each in a way of its own; most have one mistake each
 # (examples/node-bank --bug); the others hang, crash, fork without end, do not build,
-# lack a manifest, fill the disk or are what client init makes, and two are right but
+# lack a manifest, fill the disk or are what paxbank init makes, and two are right but
 # flood their output or attack the grader. DIR/../expected.csv says what each has to
 # get: 100, less than 100, or 0. It needs make build, and npm ci in examples/node-bank.
 set -euo pipefail
@@ -15,7 +15,7 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 mkdir -p "$1"
 dir=$(cd "$1" && pwd)
 cd "$root"
-[ -x bin/server ] || { echo "$0: bin/server is missing: make build" >&2; exit 69; }
+[ -x bin/paxbank-server ] || { echo "$0: bin/paxbank-server is missing: make build" >&2; exit 69; }
 [ -d examples/node-bank/node_modules ] || { echo "$0: examples/node-bank has no node_modules: npm ci" >&2; exit 69; }
 
 args='--id {id} --listen {listen} --data {data}'
@@ -38,7 +38,7 @@ node_bank() {
 	printf 'node: node node.js %s%s\n' "$args" "${1:+ $1}" >"$d/paxbank.yaml"
 }
 own() {
-	cp bin/server "$d/server"
+	cp bin/paxbank-server "$d/server"
 	printf 'node: ./server %s\n' "$args" >"$d/paxbank.yaml"
 }
 

@@ -16,7 +16,7 @@ func TestAdapter(t *testing.T) {
 	testenv.Long(t)
 	dir := testenv.Programs(t, "client")
 	testenv.Install(t, "examples/course-bank", filepath.Join(dir, "node"))
-	run := exec.Command(filepath.Join(dir, "client"), "run", "small.csv", "--clusters", "2", "--items", "600", "--results", filepath.Join(dir, "results"),
+	run := exec.Command(filepath.Join(dir, "paxbank"), "run", "small.csv", "--clusters", "2", "--items", "600", "--results", filepath.Join(dir, "results"),
 		"--node-cmd", filepath.Join(dir, "node")+" --id {id} --listen {listen} --data {data}")
 	out, err := run.CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "1 of 1 set passed") {
@@ -35,14 +35,14 @@ func TestProgramOfThePage(t *testing.T) {
 	program, _, _ = strings.Cut(program, "```")
 	program = strings.Replace(program, `q["id"]}`, `q["id"], "begin_set": True}; print(q.get("set"))`, 1)
 	dir := testenv.Programs(t, "client")
-	client := filepath.Join(dir, "client")
+	client := filepath.Join(dir, "paxbank")
 	for name, text := range map[string]string{"node.py": program, "t.csv": "1,\"(1, 2, 3)\",[n1]\n,F(n1),\n,R(n1),\n,(1),\n2,\"(1, 2, 11)\",[n1]\n"} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
 	run := exec.Command(client, "run", "t.csv", "--clusters", "1", "--nodes-per-cluster", "1",
-		"--node-cmd", "./client adapter --id {id} --listen {listen} --data {data} python3 node.py")
+		"--node-cmd", "./paxbank adapter --id {id} --listen {listen} --data {data} python3 node.py")
 	run.Dir = dir
 	if out, err := run.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)

@@ -67,4 +67,4 @@ runs:
           testsets+=("$testset")
         done
         eval "arguments=($ARGUMENTS)"
-        "$RUNNER_TEMP/paxbank/client" run "${testsets[@]}" --sandbox auto --results graded "${arguments[@]}"
+        "$RUNNER_TEMP/paxbank/paxbank" run "${testsets[@]}" --sandbox auto --results graded "${arguments[@]}"

@@ -25,11 +25,11 @@ jobs:
       - name: Check out the class
         uses: actions/checkout@v7
 
-      - name: Install the client
+      - name: Install paxbank
         run: |
-          curl -fsSL --retry 3 "$ARCHIVE" -o client.tar.gz
-          echo "$SHA256  client.tar.gz" | sha256sum --check --quiet
-          mkdir -p client && tar -xzf client.tar.gz -C client --strip-components=1
+          curl -fsSL --retry 3 "$ARCHIVE" -o paxbank.tar.gz
+          echo "$SHA256  paxbank.tar.gz" | sha256sum --check --quiet
+          mkdir -p paxbank && tar -xzf paxbank.tar.gz -C paxbank --strip-components=1
 
       # The runner's own are older than the starters need. Name the languages of your class.
       - name: Install the compilers
@@ -48,7 +48,7 @@ jobs:
       - name: Grade a share
         env:
           SHARD: ${{ matrix.shard }}
-        run: client/client grade submissions/* --suite suite.yaml --fetch --shard "$SHARD/8" || [ $? -eq 2 ]
+        run: paxbank/paxbank grade submissions/* --suite suite.yaml --fetch --shard "$SHARD/8" || [ $? -eq 2 ]
 
       - name: Keep its grades
         if: ${{ !cancelled() }}
@@ -66,11 +66,11 @@ jobs:
       - name: Check out the class
         uses: actions/checkout@v7
 
-      - name: Install the client
+      - name: Install paxbank
         run: |
-          curl -fsSL --retry 3 "$ARCHIVE" -o client.tar.gz
-          echo "$SHA256  client.tar.gz" | sha256sum --check --quiet
-          mkdir -p client && tar -xzf client.tar.gz -C client --strip-components=1
+          curl -fsSL --retry 3 "$ARCHIVE" -o paxbank.tar.gz
+          echo "$SHA256  paxbank.tar.gz" | sha256sum --check --quiet
+          mkdir -p paxbank && tar -xzf paxbank.tar.gz -C paxbank --strip-components=1
 
       - name: Get all grades
         uses: actions/download-artifact@v8
@@ -80,7 +80,7 @@ jobs:
 
       # Exit code 2: some submissions have no grade yet. The gradebook says which.
       - name: Write the gradebook
-        run: client/client grade merge --suite suite.yaml || [ $? -eq 2 ]
+        run: paxbank/paxbank grade merge --suite suite.yaml || [ $? -eq 2 ]
 
       - name: Keep the gradebook
         uses: actions/upload-artifact@v7

@@ -32,7 +32,7 @@ func TestClassroom50(t *testing.T) {
 		"a.expected.csv": "Set Number,Check,Target,Expected,Points\n1,balance,1,7,2\n2,max,,<1us,1\n",
 	})
 	run := func(build string) (string, int) {
-		testenv.WriteFiles(t, checkout, map[string]string{"paxbank.yaml": build + "node: ./server --id {id} --listen {listen} --data {data}\n"})
+		testenv.WriteFiles(t, checkout, map[string]string{"paxbank.yaml": build + "node: ./paxbank-server --id {id} --listen {listen} --data {data}\n"})
 		return testenv.Try(t, checkout, "env", "CLASSROOM=c", "ASSIGNMENT=a", "ASSIGNMENT_TYPE=individual", "OWNER=ann", "SUBMISSION_TAG=submit/1", "COMMIT_URL=u", "RELEASE_URL=r",
 			"RUNNER_ENVIRONMENT=", "AUTOGRADER_FLAGS=--sandbox none --slow-machine-ok", "python3", filepath.Join(bundle, "autograder.py"))
 	}

@@ -154,7 +154,7 @@ func release(t *testing.T) (archive, checksum string) {
 		name string
 		data string
 	}{
-		{"client", string(program)},
+		{"paxbank", string(program)},
 		{"testsets/a.csv", "1,\"(1, 2, 3)\",\n"},
 		{"testsets/a.yaml", "clusters: [{id: c1, nodes: [n1], first_item: 1, last_item: 9}]\n"},
 		{"testsets/a.expected.csv", "Set Number,Check,Target,Expected,Points\n1,balance,1,8,5\n"}, // one row that is wrong
@@ -253,7 +253,7 @@ func TestSteps(t *testing.T) {
 	}
 	cmd := exec.Command(script)
 	cmd.Dir, cmd.WaitDelay = repository, 10*time.Second
-	cmd.Env = append(os.Environ(), "CLIENT="+filepath.Join(temp, "paxbank/client"), "TESTSET="+filepath.Join(temp, "paxbank/testsets/a.csv"), "SANDBOX=none")
+	cmd.Env = append(os.Environ(), "CLIENT="+filepath.Join(temp, "paxbank/paxbank"), "TESTSET="+filepath.Join(temp, "paxbank/testsets/a.csv"), "SANDBOX=none")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("autograde.sh: %v\n%s", err, out)
 	}

@@ -49,7 +49,7 @@ func (b *bundle) addGrader(client string) error {
 		}
 		b.content(name, data, 0o755)
 	}
-	b.file("client", client, 0o755)
+	b.file("paxbank", client, 0o755)
 	// Licences want to go along with what is under them.
 	mod, err := goCommand("env", "GOMOD")
 	if err != nil {

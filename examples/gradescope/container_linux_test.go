@@ -79,7 +79,7 @@ func build(t *testing.T, to string) error {
 	}
 	b := &bundle{}
 	for _, step := range []func() error{
-		func() error { return b.addGrader(filepath.Join(dir, "client")) },
+		func() error { return b.addGrader(filepath.Join(dir, "paxbank")) },
 		func() error { return b.addSuite(suite, dir, defaults) },
 		func() error {
 			return b.addModules([]module{{Path: "example.com/Answer", Version: "v1.0.0", Info: filepath.Join(dir, "answer.info"),

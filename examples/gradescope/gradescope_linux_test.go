@@ -37,7 +37,7 @@ rm -rf "$r/results" "$r/source"`
 	if os.Geteuid() == 0 && !strings.Contains(fmt.Sprint(last.ExtraData["containment"]), "a user of its own, files restricted by ") {
 		t.Errorf("containment: %v", last.ExtraData["containment"])
 	}
-	if !strings.Contains(output, "client grade ended with exit code 0\n") || !strings.HasSuffix(output, "\n<nil>") {
+	if !strings.Contains(output, "paxbank grade ended with exit code 0\n") || !strings.HasSuffix(output, "\n<nil>") {
 		t.Errorf("it printed %s", output)
 	}
 }
@@ -122,13 +122,13 @@ func TestBundle(t *testing.T) {
 	var names []string
 	for _, f := range z.File {
 		names = append(names, f.Name)
-		if executable := f.Mode()&0o111 != 0; executable != slices.Contains([]string{"client", "run_autograder", "setup.sh"}, f.Name) {
+		if executable := f.Mode()&0o111 != 0; executable != slices.Contains([]string{"paxbank", "run_autograder", "setup.sh"}, f.Name) {
 			t.Errorf("%s has mode %v", f.Name, f.Mode())
 		}
 	}
 	want := []string{
-		"LICENSE", "NOTICE", "bundle.env", "client", "modules/example.com/!answer/@v/list", "modules/example.com/!answer/@v/v1.0.0.info", "modules/example.com/!answer/@v/v1.0.0.mod",
-		"modules/example.com/!answer/@v/v1.0.0.zip", "pending.json", "run_autograder", "setup.sh",
+		"LICENSE", "NOTICE", "bundle.env", "modules/example.com/!answer/@v/list", "modules/example.com/!answer/@v/v1.0.0.info", "modules/example.com/!answer/@v/v1.0.0.mod",
+		"modules/example.com/!answer/@v/v1.0.0.zip", "paxbank", "pending.json", "run_autograder", "setup.sh",
 		"suite/project/suite.yaml", "suite/tests/a.csv", "suite/tests/a.expected.csv", "suite/tests/a.yaml",
 	}
 	if !slices.Equal(names, want) {

@@ -8,7 +8,7 @@
 //
 //	setup.sh         runs once, when the image is built
 //	run_autograder   runs for every submission
-//	client           this repository's client, linked statically
+//	paxbank          this repository's client, linked statically
 //	bundle.env       where the suite lies, and the settings
 //	pending.json     results.json before anything has run
 //	suite/           the suite and its files, as they lay beside each other
@@ -77,7 +77,7 @@ func pack(path, out, arch, tarball string, s settings) error {
 		return err
 	}
 	defer os.RemoveAll(work)
-	client := filepath.Join(work, "client")
+	client := filepath.Join(work, "paxbank")
 	if err := buildClient(client, arch); err != nil {
 		return err
 	}

@@ -13,11 +13,11 @@ for bin in "$tools"/compilers/*/bin; do [ ! -d "$bin" ] || PATH=$bin:$PATH; done
 # shellcheck disable=SC1091 # written when the bundle is made
 . "$source/bundle.env"
 read -ra flags <<<"${AUTOGRADER_FLAGS:-}"
-grade=("$source/client" grade --suite "$source/$SUITE" --sandbox "$SANDBOX" "${flags[@]}")
+grade=("$source/paxbank" grade --suite "$source/$SUITE" --sandbox "$SANDBOX" "${flags[@]}")
 
 say() { printf 'setup: %s\n' "$*"; }
 
-chmod 755 "$source/client" "$source/run_autograder"
+chmod 755 "$source/paxbank" "$source/run_autograder"
 chmod go= "$source"
 cp "$source/run_autograder" "$root/run_autograder"
 

@@ -80,7 +80,7 @@ spec:
       containers:
         - name: server
           image: paxbank-server
-          command: [sh, -c, "exec server --id n$((${HOSTNAME##*-} + 1)) --listen $IP:7000 --data /data/node --topology /config/bank.yaml --tls /tls --metrics $IP:9090 --log-json"]
+          command: [sh, -c, "exec paxbank-server --id n$((${HOSTNAME##*-} + 1)) --listen $IP:7000 --data /data/node --topology /config/bank.yaml --tls /tls --metrics $IP:9090 --log-json"]
           env:
             - {name: IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}

@@ -97,8 +97,7 @@ func command(ctx context.Context, c container, paths *strings.Replacer, env ...s
 // programs builds both programs and puts them into PATH.
 func programs(t *testing.T) {
 	t.Helper()
-	bin := testenv.Programs(t, "server")
-	testenv.Install(t, "client", filepath.Join(bin, "paxbank"))
+	bin := testenv.Programs(t, "client", "server")
 	t.Setenv("PATH", bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 }
 
@@ -247,7 +246,7 @@ func TestBank(t *testing.T) {
 	}
 	write(t, dir, map[string]string{"config/bank.yaml": topology})
 	for _, args := range [][]string{
-		{"server", "certificates", dir + "/certs", "--topology", dir + "/config/bank.yaml"},
+		{"paxbank-server", "certificates", dir + "/certs", "--topology", dir + "/config/bank.yaml"},
 		{"tar", "-cf", dir + "/certs.tar", "-C", dir + "/certs", "n1", "n2", "n3"},
 	} {
 		if out, err := exec.Command(args[0], args[1:]...).CombinedOutput(); err != nil {

@@ -32,10 +32,10 @@ no_jobs() { local jobs && jobs=$(squeue --noheader) && [ -z "$jobs" ]; }
 grades() { awk -F, '{print $1, $3, $4, $5, $6, $NF}' "$1/class/suite/gradebook.csv"; }
 
 echo "building"
-go build -C "$here/../.." -o "$PWD/bin/" ./client ./server
-ln -sf client bin/paxbank
+go build -C "$here/../.." -o "$PWD/bin/paxbank" ./client
+go build -C "$here/../.." -o "$PWD/bin/paxbank-server" ./server
 cat >suite.yaml <<END
-provide: {server: bin/server}
+provide: {server: bin/paxbank-server}
 sections: [{name: Basics, testset: set.csv, points: 10}]
 END
 cat >set.csv <<END

@@ -16,15 +16,27 @@ import (
 // returns the path of a copy that lasts as long as the test.
 func Program(t testing.TB, pkg string) string {
 	t.Helper()
-	return filepath.Join(Programs(t, pkg), path.Base(pkg))
+	return filepath.Join(Programs(t, pkg), ProgramName(pkg))
 }
 
-// Programs returns a new directory with the programs, each named after its package.
+// ProgramName returns the name that users know the program of a package by.
+func ProgramName(pkg string) string {
+	switch name := path.Base(pkg); name {
+	case "client":
+		return "paxbank"
+	case "server":
+		return "paxbank-server"
+	default:
+		return name
+	}
+}
+
+// Programs returns a new directory with the programs, each under its ProgramName.
 func Programs(t testing.TB, pkgs ...string) string {
 	t.Helper()
 	dir := t.TempDir()
 	for _, pkg := range pkgs {
-		Install(t, pkg, filepath.Join(dir, path.Base(pkg)))
+		Install(t, pkg, filepath.Join(dir, ProgramName(pkg)))
 	}
 	return dir
 }

@@ -2,7 +2,6 @@ package testenv
 
 import (
 	"os/exec"
-	"path"
 	"path/filepath"
 	"regexp"
 	"testing"
@@ -33,43 +32,30 @@ func Releases(t testing.TB) []string {
 	return versions
 }
 
-// lastRelease is the version that compatibility is checked against.
-func lastRelease(t testing.TB) string {
-	t.Helper()
-	versions := Releases(t)
-	return versions[len(versions)-1]
-}
-
-// ReleasedSource returns a directory with the source of the last release. The test is long.
-func ReleasedSource(t testing.TB) string {
-	t.Helper()
-	return sourceAt(t, lastRelease(t))
-}
-
-// ReleasedFile returns a file of the repository as a release had it. The test is long.
-func ReleasedFile(t testing.TB, version, name string) string {
-	t.Helper()
-	return Run(t, ModuleRoot(t), "git", "show", commitOf(t, version)+":"+name)
-}
-
-func commitOf(t testing.TB, version string) string {
+// releasedCommit returns the commit of the last release, against which compatibility is checked. No test builds an
+// older one: what those have stored is tested from recorded samples.
+func releasedCommit(t testing.TB) string {
 	t.Helper()
 	Long(t)
 	Need(t, "git")
-	_, commits := readReleases(t)
-	commit, released := commits[version]
-	if !released {
-		t.Fatalf("%s is no release", version)
-	}
+	versions, commits := readReleases(t)
+	commit := commits[versions[len(versions)-1]]
 	if exec.Command("git", "-C", ModuleRoot(t), "cat-file", "-e", commit+"^{commit}").Run() != nil {
 		t.Skipf("needs commit %s (git fetch --unshallow)", commit)
 	}
 	return commit
 }
 
-func sourceAt(t testing.TB, version string) string {
+// ReleasedFile returns a file of the repository as the last release had it. The test is long.
+func ReleasedFile(t testing.TB, name string) string {
 	t.Helper()
-	commit := commitOf(t, version)
+	return Run(t, ModuleRoot(t), "git", "show", releasedCommit(t)+":"+name)
+}
+
+// ReleasedSource returns a directory with the source of the last release. The test is long.
+func ReleasedSource(t testing.TB) string {
+	t.Helper()
+	commit := releasedCommit(t)
 	Need(t, "tar")
 	dir, archive := t.TempDir(), filepath.Join(t.TempDir(), "source.tar")
 	Run(t, ModuleRoot(t), "git", "archive", "-o", archive, commit)
@@ -80,16 +66,10 @@ func sourceAt(t testing.TB, version string) string {
 // ReleasedPrograms is Programs for the last release.
 func ReleasedPrograms(t testing.TB, pkgs ...string) string {
 	t.Helper()
-	return ProgramsAt(t, lastRelease(t), pkgs...)
-}
-
-// ProgramsAt is Programs for an earlier release.
-func ProgramsAt(t testing.TB, version string, pkgs ...string) string {
-	t.Helper()
-	source, dir := sourceAt(t, version), t.TempDir()
+	source, dir := ReleasedSource(t), t.TempDir()
 	for _, pkg := range pkgs {
 		// With -trimpath the build cache serves a source in any directory.
-		Run(t, source, "go", "run", "-trimpath", "-exec", "cp", "./"+pkg, filepath.Join(dir, path.Base(pkg)))
+		Run(t, source, "go", "run", "-trimpath", "-exec", "cp", "./"+pkg, filepath.Join(dir, ProgramName(pkg)))
 	}
 	return dir
 }

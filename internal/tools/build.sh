@@ -40,20 +40,20 @@ need_go
 # shellcheck source=internal/tools/env.sh
 . internal/tools/env.sh
 
-if [ -e bin/client ]; then
+if [ -e bin/paxbank ]; then
 	echo "building…" >&2
 else
 	echo "building… The first time takes a few minutes, for about 800 packages." >&2
 fi
 
 # Two of these may run at once, so each builds into a directory of its own and renames the finished programs, which also
-# works while the old ones run. The copies let go build see that nothing has changed.
+# works while the old ones run. The copies let go build, which names a program after its folder, see that nothing has changed.
 mkdir -p bin
 build=$(mktemp -d bin/.build.XXXXXX)
 trap 'rm -rf "$build"' EXIT
-cp -p bin/client bin/server "$build/" 2>/dev/null || true
+cp -p bin/paxbank "$build/client" 2>/dev/null || true
+cp -p bin/paxbank-server "$build/server" 2>/dev/null || true
 # With fewer collections the compiler needs a fifth less time.
 GOGC=400 "$go" build -v -o "$build/" ./client ./server 2>&1 | show_progress >&2
-ln -s client "$build/paxbank"
-ln -s server "$build/paxbank-server"
-mv -f "$build/client" "$build/server" "$build/paxbank" "$build/paxbank-server" bin/
+mv -f "$build/client" bin/paxbank
+mv -f "$build/server" bin/paxbank-server

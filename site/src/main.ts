@@ -75,7 +75,7 @@ class Site {
     }).build();
   }
 
-  /** The core of the server: the one that bin/server runs, or one with a planted bug. */
+  /** The core of the server: the one that paxbank-server runs, or one with a planted bug. */
   private server(bug: string): Core {
     this.running = bug;
     return bug ? new Core('bugs.wasm.gz', {[this.data.variable]: bug}) : new Core('core.wasm.gz', {});

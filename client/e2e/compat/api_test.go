@@ -59,10 +59,10 @@ func TestCommandLineIsCompatible(t *testing.T) {
 	run := func(dir, line string) (string, int) { return testenv.Try(t, dir, "sh", "-c", "./"+line) }
 
 	upgradeSteps := testenv.ReadFile(t, testenv.ModuleRoot(t), "docs", "upgrading.md")
-	overview, _ := run(old, "client --help")
-	helps := []string{"server --help"}
+	overview, _ := run(old, "paxbank --help")
+	helps := []string{"paxbank-server --help"}
 	for _, command := range matches(commandInHelp, overview) {
-		helps = append(helps, "client "+command+" --help")
+		helps = append(helps, "paxbank "+command+" --help")
 	}
 	if len(helps) < 15 {
 		t.Fatalf("found only %q in:\n%s", helps, overview)
@@ -82,7 +82,7 @@ func TestCommandLineIsCompatible(t *testing.T) {
 	}
 
 	const bank = " --clusters 1 --nodes-per-cluster 1 --items 9"
-	const grade = "client grade ann --suite suite.yaml --sandbox none --slow-machine-ok"
+	const grade = "paxbank grade ann --suite suite.yaml --sandbox none --slow-machine-ok"
 	for _, dir := range []string{old, current} {
 		testenv.WriteFiles(t, dir, map[string]string{
 			"a.csv": "1,\"(1, 2, 3)\",\n", "bad.csv": "1,\"(1, 2, 0)\",\n,F(n77),\n", "empty.txt": "hello\n",
@@ -93,23 +93,23 @@ func TestCommandLineIsCompatible(t *testing.T) {
 			code int
 			line string
 		}{
-			{0, "client --version"},
-			{0, "client check a.csv"},
-			{0, "client expect a.csv"},
-			{0, "client run a.csv --order serial --fault kill --semantics strict --print all" + bank},
-			{0, "client regrade results/a/latest"},
-			{1, "client run a.csv --expected wrong.csv" + bank},
+			{0, "paxbank --version"},
+			{0, "paxbank check a.csv"},
+			{0, "paxbank expect a.csv"},
+			{0, "paxbank run a.csv --order serial --fault kill --semantics strict --print all" + bank},
+			{0, "paxbank regrade results/a/latest"},
+			{1, "paxbank run a.csv --expected wrong.csv" + bank},
 			{2, grade + " --budget 1ns"},
 			{0, grade},
-			{64, "client grade nobody --suite suite.yaml"},
-			{64, "client check bad.csv"},
-			{64, "client run missing.csv"},
-			{64, "client run --no-such-flag"},
-			{64, "client no-such-command"},
-			{69, "client run a.csv --node-cmd 'false {id} {listen} {data}'" + bank},
-			{64, "server --no-such-flag"},
-			{69, "server --id n1 --listen unix://$PWD/a.csv/socket --data data"},
-			{70, "server --id n1 --listen 127.0.0.1:0 --data a.csv"},
+			{64, "paxbank grade nobody --suite suite.yaml"},
+			{64, "paxbank check bad.csv"},
+			{64, "paxbank run missing.csv"},
+			{64, "paxbank run --no-such-flag"},
+			{64, "paxbank no-such-command"},
+			{69, "paxbank run a.csv --node-cmd 'false {id} {listen} {data}'" + bank},
+			{64, "paxbank-server --no-such-flag"},
+			{69, "paxbank-server --id n1 --listen unix://$PWD/a.csv/socket --data data"},
+			{70, "paxbank-server --id n1 --listen 127.0.0.1:0 --data a.csv"},
 		} {
 			if out, code := run(dir, c.line); code != c.code {
 				t.Errorf("%s (released: %t): exit code %d, want %d\n%s", c.line, dir == old, code, c.code, out)

@@ -14,7 +14,7 @@ import (
 func TestStoredResultsOpen(t *testing.T) {
 	testenv.Long(t)
 	testenv.Need(t, "tar", "gzip")
-	client := filepath.Join(testenv.Programs(t, "client", "server"), "client")
+	client := filepath.Join(testenv.Programs(t, "client", "server"), "paxbank")
 	for _, release := range testenv.Releases(t) {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
@@ -112,7 +112,7 @@ func TestAcceptedPointsAndSweepsOpen(t *testing.T) {
 	testenv.Long(t)
 	testenv.Need(t, "tar", "gzip")
 	t.Parallel()
-	client, dir := filepath.Join(testenv.Programs(t, "client", "server"), "client"), t.TempDir()
+	client, dir := filepath.Join(testenv.Programs(t, "client", "server"), "paxbank"), t.TempDir()
 	testenv.Run(t, "testdata", "tar", "-xzf", "0.7.0.tar.gz", "-C", dir)
 	for range 2 { // the second reads what the first has stored
 		out := testenv.Run(t, dir, client, "grade", "--suite", "local.yaml")
@@ -187,7 +187,7 @@ func TestNumberedConsolesAndRestoredBanksOpen(t *testing.T) {
 	testenv.Need(t, "tar", "gzip")
 	t.Parallel()
 	programs, dir := testenv.Programs(t, "client", "server"), t.TempDir()
-	client, server := filepath.Join(programs, "client"), filepath.Join(programs, "server")
+	client, server := filepath.Join(programs, "paxbank"), filepath.Join(programs, "paxbank-server")
 	testenv.Run(t, "testdata", "tar", "-xzf", "0.11.0.tar.gz", "-C", dir)
 
 	expect := func(program, line, want string) {
@@ -221,7 +221,7 @@ func TestLockHoldersAndNamedAccountsOpen(t *testing.T) {
 	testenv.Long(t)
 	testenv.Need(t, "tar", "gzip")
 	t.Parallel()
-	client, dir := filepath.Join(testenv.Programs(t, "client", "server"), "client"), t.TempDir()
+	client, dir := filepath.Join(testenv.Programs(t, "client", "server"), "paxbank"), t.TempDir()
 	testenv.Run(t, "testdata", "tar", "-xzf", "0.12.0.tar.gz", "-C", dir)
 
 	expect := func(line, want string) {
@@ -281,7 +281,7 @@ func TestClassWithAGuessableHiddenSectionOpens(t *testing.T) {
 	testenv.Long(t)
 	testenv.Need(t, "tar", "gzip")
 	t.Parallel()
-	client, dir := filepath.Join(testenv.Programs(t, "client", "server"), "client"), t.TempDir()
+	client, dir := filepath.Join(testenv.Programs(t, "client", "server"), "paxbank"), t.TempDir()
 	testenv.Run(t, "testdata", "tar", "-xzf", "0.13.0.tar.gz", "-C", dir)
 	class := filepath.Join(dir, "results", "class", "hidden")
 	scores := func() string {

@@ -190,7 +190,7 @@ func TestFloodedClass(t *testing.T) {
 		fmt.Fprintf(&sets, "%d,\"(1, 2, 1)\",\n,\"(1, 3001, 1)\",\n,(2),\n", i+1)
 	}
 	write("set.csv", sets.String())
-	write("suite.yaml", fmt.Sprintf("provide: {server: %[1]s/server, flood: %[1]s/node}\nsections:\n  - {testset: set.csv, points: 5, deadline: 30s}\n", testenv.Programs(t, "server", "client/e2e/flood/testdata/node")))
+	write("suite.yaml", fmt.Sprintf("provide: {server: %[1]s/paxbank-server, flood: %[1]s/node}\nsections:\n  - {testset: set.csv, points: 5, deadline: 30s}\n", testenv.Programs(t, "server", "client/e2e/flood/testdata/node")))
 	args := []string{"grade", "--suite", filepath.Join(dir, "suite.yaml"), "--results", filepath.Join(dir, "results"), "--jobs", "2", "--sandbox", "none", "--slow-machine-ok"}
 	for name, node := range map[string]string{
 		"alice": "./server --id {id} --listen {listen} --data {data}", "entries": "./flood {id} {listen} entries {data}", "texts": "./flood {id} {listen} texts {data}",

@@ -90,15 +90,15 @@ func start(t *testing.T, o options) *bank {
 	t.Cleanup(network.Close)
 	b := &bank{T: t, network: network, dir: t.TempDir(), nodes: map[string]*node{}}
 	for _, program := range []string{"client", "server"} {
-		testenv.Install(t, program, b.path(program))
+		testenv.Install(t, program, b.path(testenv.ProgramName(program)))
 	}
 	unit, err := os.ReadFile(unitFile)
 	b.must(err)
 	b.unit = string(regexp.MustCompile(`(?m)^ExecStart=` + unitProgram + ` (.*)`).FindSubmatch(unit)[1])
 	b.must(os.WriteFile(b.path("bank.yaml"), b.topology(o), 0o644))
-	b.exec(b.path("server"), "certificates", b.path("certs"), "--topology", b.path("bank.yaml"))
+	b.exec(b.path("paxbank-server"), "certificates", b.path("certs"), "--topology", b.path("bank.yaml"))
 	for _, h := range network.Hosts[:9] {
-		n := &node{Host: h, program: cmp.Or(o.server, b.path("server"))}
+		n := &node{Host: h, program: cmp.Or(o.server, b.path("paxbank-server"))}
 		b.nodes[h.Name] = n
 		b.must(os.Link(b.path("bank.yaml"), b.path("certs", h.Name, "bank.yaml")))
 		b.must(b.begin(n))
@@ -231,7 +231,7 @@ func (b *bank) serveFaults() {
 // may be void, as it is when a partition aborts many transfers.
 func (b *bank) client(args ...string) (wait func() []byte) {
 	b.Helper()
-	cmd := b.network.Hosts[9].Command(b.path("client"),
+	cmd := b.network.Hosts[9].Command(b.path("paxbank"),
 		append(args, "--attach", "--topology", b.path("bank.yaml"), "--tls", b.path("certs", "driver"), "--results", b.path("results"))...)
 	cmd.WaitDelay = time.Second
 	var out, messages bytes.Buffer

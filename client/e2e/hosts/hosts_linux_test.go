@@ -113,7 +113,7 @@ func TestRollingUpgrade(t *testing.T) {
 	testenv.NeedRoot(t)
 	before, rate := os.Getenv("HOSTS_BEFORE"), "100"
 	if before == "" {
-		before = filepath.Join(testenv.ReleasedPrograms(t, "server"), "server")
+		before = filepath.Join(testenv.ReleasedPrograms(t, "server"), "paxbank-server")
 	}
 	if long {
 		rate = "500"
@@ -135,7 +135,7 @@ func upgradeAll(b *bank) {
 		for _, name := range cluster {
 			n := b.nodes[name]
 			n.end(syscall.SIGTERM)
-			n.program = b.path("server")
+			n.program = b.path("paxbank-server")
 			b.must(b.begin(n))
 			b.awaitReady(n)
 			b.awaitAnswers("committed", cluster...)

@@ -37,7 +37,7 @@ func TestServerOfAnotherUserIsFound(t *testing.T) {
 	if got := Search(); got != Absent {
 		t.Errorf("another program: got %d", got)
 	}
-	start(filepath.Join(dir, "server"), "--id", "n1", "--listen", "127.0.0.1:0", "--data", "n1")
+	start(filepath.Join(dir, "paxbank-server"), "--id", "n1", "--listen", "127.0.0.1:0", "--data", "n1")
 	if got := Search(); got != Found {
 		t.Errorf("the server: got %d", got)
 	}

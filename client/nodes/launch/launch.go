@@ -136,11 +136,7 @@ func DefaultCommand() ([]string, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the path of this program cannot be determined: %w", err)
 	}
-	name := "server" // server.exe on Windows
-	if strings.TrimSuffix(filepath.Base(self), ".exe") == "paxbank" {
-		name = "paxbank-server" // installed, where "server" may be any program
-	}
-	server, err := child.FindProgram("", filepath.Join(filepath.Dir(self), name))
+	server, err := child.FindProgram("", filepath.Join(filepath.Dir(self), "paxbank-server"))
 	if err != nil {
 		return nil, fmt.Errorf(`there is no bank to test. To begin one, run "%s init my-bank --lang go" and go into my-bank. `+
 			`If you have a bank, write a paxbank.yaml in its directory and start paxbank there, `+
@@ -239,7 +235,7 @@ func (c *Config) certify() error {
 			err = c.Access.TLS.Trusts(identity)
 		}
 		if err != nil {
-			return fmt.Errorf("node %s has no certificate that can be used: %w (server certificates DIR --topology FILE makes those of all nodes)", n.ID, err)
+			return fmt.Errorf("node %s has no certificate that can be used: %w (paxbank-server certificates DIR --topology FILE makes those of all nodes)", n.ID, err)
 		}
 	}
 	c.Command = append(slices.Clone(c.Command), "--tls", filepath.Join(dir, "{id}"))

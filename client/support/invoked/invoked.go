@@ -1,5 +1,5 @@
 // Package invoked knows the name under which the user started this program, so that messages and
-// reports say paxbank, client or ./paxbank as the user does. The command line sets it once, before
+// reports say paxbank or ./paxbank as the user does. The command line sets it once, before
 // anything else runs. In other programs, and in tests, it is paxbank.
 package invoked
 

@@ -3,7 +3,7 @@
 //
 //	go run ./internal/gen/release -o bin/release
 //
-// An archive has the program under both of its names, the documents that its users need, the contract, the test sets,
+// An archive has the program, the documents that its users need, the contract, the test sets,
 // the adapter kit, the licences of what the program contains (NOTICE) and a list of it (sbom.cdx.json, in the
 // format CycloneDX). It has nothing of the reference server.
 package main
@@ -106,9 +106,9 @@ func (r *release) archive(goos, arch string) (name string, archive []byte, err e
 		return "", nil, err
 	}
 	defer os.RemoveAll(dir)
-	program, alias := "client", "paxbank"
+	program := "paxbank"
 	if goos == "windows" {
-		program, alias = program+".exe", alias+".exe"
+		program += ".exe"
 	}
 	system := []string{"GOOS=" + goos, "GOARCH=" + arch, "CGO_ENABLED=0"}
 	binary := filepath.Join(dir, program)
@@ -127,7 +127,7 @@ func (r *release) archive(goos, arch string) (name string, archive []byte, err e
 	if err != nil {
 		return "", nil, err
 	}
-	files := append([]file{{program, data, 0o755}, {alias, data, 0o755}, {"NOTICE", []byte(notice), 0o644}, {"sbom.cdx.json", bom, 0o644}}, r.files...)
+	files := append([]file{{program, data, 0o755}, {"NOTICE", []byte(notice), 0o644}, {"sbom.cdx.json", bom, 0o644}}, r.files...)
 	top := fmt.Sprintf("paxbank-client_%s_%s_%s", strings.TrimPrefix(r.label, "v"), goos, arch)
 	for i := range files {
 		files[i].name = path.Join(top, files[i].name)
@@ -147,12 +147,8 @@ func (r *release) tar(w io.Writer, files []file) error {
 		return err
 	}
 	out := tar.NewWriter(compressed)
-	for i, f := range files {
+	for _, f := range files {
 		header := &tar.Header{Name: f.name, Size: int64(len(f.data)), Mode: int64(f.mode), ModTime: r.time}
-		// The second name of the program is a hard link, which takes no room and can still be moved.
-		if i > 0 && f.mode == 0o755 && bytes.Equal(f.data, files[i-1].data) {
-			header.Typeflag, header.Linkname, header.Size, f.data = tar.TypeLink, files[i-1].name, 0, nil
-		}
 		if err := out.WriteHeader(header); err != nil {
 			return err
 		}

@@ -38,8 +38,8 @@ func TestArchive(t *testing.T) {
 	dir := t.TempDir()
 	files := unpack(t, dir, archive)
 	client := filepath.Join(dir, strings.TrimSuffix(name, ".tar.gz"), "paxbank")
-	if len(files["client"]) == 0 || !bytes.Equal(files["client"], files["paxbank"]) {
-		t.Error("client and paxbank are not the same program")
+	if len(files["paxbank"]) == 0 || files["client"] != nil {
+		t.Error("the archive should have the program once, as paxbank")
 	}
 	for name, data := range files {
 		for _, part := range []string{"paxbank/server/", "replica.proto", "TwoPCPrepareRequest", "pre_vote_reply"} {
@@ -144,11 +144,11 @@ func unpack(t *testing.T, dir string, archive []byte) map[string][]byte {
 func TestZip(t *testing.T) {
 	r := release{time: time.Unix(1_700_000_000, 0).UTC()}
 	var b bytes.Buffer
-	if err := r.zip(&b, []file{{"a/client.exe", []byte("program"), 0o755}}); err != nil {
+	if err := r.zip(&b, []file{{"a/paxbank.exe", []byte("program"), 0o755}}); err != nil {
 		t.Fatal(err)
 	}
 	in, err := zip.NewReader(bytes.NewReader(b.Bytes()), int64(b.Len()))
-	if err != nil || len(in.File) != 1 || in.File[0].Name != "a/client.exe" || !in.File[0].Modified.Equal(r.time) {
+	if err != nil || len(in.File) != 1 || in.File[0].Name != "a/paxbank.exe" || !in.File[0].Modified.Equal(r.time) {
 		t.Errorf("%v, %v", in.File, err)
 	}
 }
