@@ -12,7 +12,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -381,32 +380,21 @@ func TestDownloadsOfTheSuite(t *testing.T) {
 	}
 }
 
-// fetchWith lets the programs of a release fill the store. It knows the projects as student0, student1 and so on.
-func (c *class) fetchWith(programs string, projects ...files) {
-	dir, program := c.TempDir(), filepath.Join(programs, "client")
-	command := []string{program, "grade", "--suite=suite.yaml", "--fetch-only", "--dependencies", c.Store, "--slow-machine-ok"}
-	for i, project := range projects {
-		name := fmt.Sprint("student", i)
-		testenv.WriteFiles(c, filepath.Join(dir, name), with(files{"paxbank.yaml": nodeLine}, project))
-		command = append(command, name)
+// useStoreOf fills the store as `grade --fetch-only` of a release has, but for the compiled packages of Go. The sample
+// knows the projects of the stand-in registries as student0, student1 and so on.
+func (c *class) useStoreOf(release string) {
+	if err := os.MkdirAll(c.Store, 0o755); err != nil {
+		c.Fatal(err)
 	}
-	testenv.WriteFiles(c, dir, files{
-		"suite.yaml": "tools: [" + strings.Join(c.Policy.Visible, ", ") + "]\nsections: [{testset: a.csv}]\n",
-		"a.csv":      "1,\"(1, 2, 3)\",\n",
-	})
-	c.Log(testenv.Run(c, dir, command...))
-	c.downloads.Store(0)
+	testenv.Run(c, "testdata", "tar", "-xzf", "store-"+release+".tar.gz", "-C", c.Store)
 }
 
-const nodeLine = "node: ./bank {id} {listen} {data}\n"
-
+// When this store was filled, Python's index answered with a page of errors.
 func TestStoreFromBeforeTheChecks(t *testing.T) {
-	released := testenv.ProgramsAt(t, "0.5.0", "client")
+	testenv.Long(t)
 	c := newClass(t, "npm", "python3")
 	golang, node, python := c.goProxy(), c.npmRegistry(), c.pythonIndex()
-	c.fault.Store(&fault{kind: "page", files: "/simple/answer/", isLasting: true})
-	c.fetchWith(released, golang, node, python)
-	c.fault.Store(nil)
+	c.useStoreOf("0.5.0")
 	c.expect(c.try("name student0", golang, false, "go run .", ""), "answer 42", "")
 	c.expect(c.try("name student1", node, false, showNpm, ""), "answer 42", "")
 	c.expect(c.try("a classmate", node, true, showNpm, ""), "answer 42", "")
@@ -417,7 +405,7 @@ func TestStoreFromBeforeTheChecks(t *testing.T) {
 }
 
 func TestStoreFromBeforeTheProxy(t *testing.T) {
-	released := testenv.ProgramsAt(t, "0.4.0", "client")
+	testenv.Long(t)
 	c := newClass(t, "npm", "python3", "mvn")
 	projects := map[string]files{
 		"go run .": c.goProxy(), "npm install; " + showNpm: c.npmRegistry(),
@@ -427,7 +415,7 @@ func TestStoreFromBeforeTheProxy(t *testing.T) {
 		projects["cargo run"] = c.cargoIndex()
 	}
 	projects[showMaven] = c.mavenMirror()
-	c.fetchWith(released, slices.Collect(maps.Values(projects))...)
+	c.useStoreOf("0.4.0")
 	imports := 0
 	c.Progress = func(text string) {
 		if strings.HasPrefix(text, "importing") {
