@@ -10,6 +10,7 @@ import (
 
 	"paxbank/client/explore"
 	"paxbank/client/explore/form"
+	"paxbank/client/explore/list"
 	"paxbank/client/explore/shrink"
 	"paxbank/client/grade/suite"
 	"paxbank/client/harness"
@@ -72,7 +73,7 @@ func (c *exploreCommand) check() error {
 func (c *exploreCommand) course(d *cli) (*plan.Plan, *form.Form, error) {
 	if c.Like == "" {
 		c.KeepState = nil
-		c.Options = explore.Fresh(c.Options)
+		c.Options = list.Fresh(c.Options)
 		return nil, nil, nil
 	}
 	plans, err := d.plans(&c.Options, []string{c.Like})
@@ -90,8 +91,8 @@ func (c *exploreCommand) course(d *cli) (*plan.Plan, *form.Form, error) {
 
 // write writes the sets that a suite gets for the same numbers.
 func (c *exploreCommand) write(d *cli) (int, error) {
-	list := explore.List{Schedules: c.Schedules, Histories: c.Histories, Seed: c.Seed, Restarts: c.Restarts}
-	p, err := suite.ReadPlan(c.Like, &suite.Generated{List: list, Like: c.Like != ""}, c.Options)
+	listed := list.List{Schedules: c.Schedules, Histories: c.Histories, Seed: c.Seed, Restarts: c.Restarts}
+	p, err := suite.ReadPlan(c.Like, &suite.Generated{List: listed, Like: c.Like != ""}, c.Options)
 	if err == nil {
 		err = userfile.Create(c.Write, 0o666, form.Text(p))
 	}

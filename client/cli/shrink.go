@@ -78,7 +78,7 @@ func (c *shrinkCommand) run(d *cli) (int, error) {
 	var like *form.Form
 	if c.Console != "" {
 		plans[0].Expected = nil
-		if like, err = shrink.FormOf(plans[0], c.Options); err != nil {
+		if like, err = form.OfPlan(plans[0], c.Options); err != nil {
 			return result.ExitUsage, usage("%w", err)
 		}
 	} else if plans[0].KeepState { // as a course file or the expected file says

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"paxbank/client/explore/list"
 	"paxbank/client/explore/shrink"
 	"paxbank/client/input/plan"
 	"paxbank/client/judge"
@@ -53,11 +54,11 @@ type Reduced struct {
 // Rerun runs a set that has failed again on new processes, alone and then after the sets before it, and reduces it.
 // The verdict is that of judge.AfterReruns, whatever becomes of the reduction; it is valid also with an error. The
 // reduced set is in o.Output. If there is none, the file does not exist.
-func Rerun(ctx context.Context, list *plan.Plan, f Failure, o shrink.Options) (result.Verdict, Reduced, error) {
-	again := *list
+func Rerun(ctx context.Context, all *plan.Plan, f Failure, o shrink.Options) (result.Verdict, Reduced, error) {
+	again := *all
 	again.Path = filepath.Join(filepath.Dir(o.Output), plan.TestSetInput)
 	again.Sets = append(slices.Clip(f.Before), f.Set)
-	o.LastFailed, o.Bank = true, Fresh(o.Bank)
+	o.LastFailed, o.Bank = true, list.Fresh(o.Bank)
 	if o.Form != nil {
 		o.Bank = o.Form.Flags()
 	}

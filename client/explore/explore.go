@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"paxbank/client/console/operator"
+	"paxbank/client/explore/list"
 	"paxbank/client/explore/schedule"
 	"paxbank/client/explore/shrink"
 	"paxbank/client/harness"
@@ -243,5 +244,5 @@ func (x *exploration) write(path string, sets []testset.Set) (*plan.Plan, error)
 	if x.Reduce.Form != nil {
 		return x.Reduce.Form.Write(path, sets)
 	}
-	return writeSets(path, &x.Reduce.Bank, sets)
+	return list.WriteSets(path, &x.Reduce.Bank, sets)
 }

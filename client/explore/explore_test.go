@@ -10,6 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"paxbank/client/explore/list"
 	"paxbank/client/explore/schedule"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
@@ -87,7 +88,7 @@ func TestASearchGoesOnWhereEachBankHasStopped(t *testing.T) {
 func TestAGrownBatchEqualsOneThatWasReadWhole(t *testing.T) {
 	x := searchOf(t.TempDir(), 1000)
 	x.Histories, x.Schedules = 0, 1000
-	x.generator = schedule.NewGenerator(referencePoints(x.bank), 1, false)
+	x.generator = schedule.NewGenerator(list.ReferencePoints(x.bank), 1, false)
 	b := begin(t, x)
 	for b.done < len(b.sets) {
 		if err := end(b, result.Pass); err != nil {

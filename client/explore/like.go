@@ -4,13 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"time"
 
-	"paxbank/client/explore/form"
 	"paxbank/client/explore/schedule"
-	"paxbank/client/input/plan"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
 )
@@ -55,14 +52,4 @@ func (x *exploration) runFormBatch(ctx context.Context) error {
 		}
 		return errBudget
 	})
-}
-
-// PlanLike is Plan with histories in the form of a course's file.
-func PlanLike(l List, f *form.Form, path string) (*plan.Plan, error) {
-	defer os.Remove(path) // the plan has its content
-	sets, err := f.Draw(l.Seed, 1, l.Histories)
-	if err != nil {
-		return nil, err
-	}
-	return f.Write(path, sets)
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/explore/list"
 	"paxbank/client/explore/schedule"
 	"paxbank/client/harness"
 	"paxbank/client/input/course"
@@ -17,7 +18,7 @@ import (
 	"paxbank/internal/testenv"
 )
 
-func listed(t *testing.T, l List, flags plan.Options) *plan.Plan {
+func listed(t *testing.T, l list.List, flags plan.Options) *plan.Plan {
 	t.Helper()
 	p, err := l.Plan(filepath.Join(t.TempDir(), "list.csv"), flags)
 	if err != nil {
@@ -30,25 +31,25 @@ func listed(t *testing.T, l List, flags plan.Options) *plan.Plan {
 }
 
 func TestSeedDecidesTheList(t *testing.T) {
-	text := func(l List) []byte { return listed(t, l, plan.Options{}).Inputs[0].Data }
-	first := text(List{Schedules: 20, Seed: 7})
-	if !bytes.Equal(first, text(List{Schedules: 20, Seed: 7})) || bytes.Equal(first, text(List{Schedules: 20, Seed: 8})) {
+	text := func(l list.List) []byte { return listed(t, l, plan.Options{}).Inputs[0].Data }
+	first := text(list.List{Schedules: 20, Seed: 7})
+	if !bytes.Equal(first, text(list.List{Schedules: 20, Seed: 7})) || bytes.Equal(first, text(list.List{Schedules: 20, Seed: 8})) {
 		t.Error("the list does not depend on the seed alone")
 	}
-	if !bytes.HasPrefix(text(List{Schedules: 30, Seed: 7}), first) {
+	if !bytes.HasPrefix(text(list.List{Schedules: 30, Seed: 7}), first) {
 		t.Error("a longer list does not begin with the shorter one")
 	}
 }
 
 func TestHistories(t *testing.T) {
 	testenv.Long(t)
-	text := func(l List) string { return string(listed(t, l, plan.Options{}).Inputs[0].Data) }
-	l := List{Histories: 200, Seed: 7}
+	text := func(l list.List) string { return string(listed(t, l, plan.Options{}).Inputs[0].Data) }
+	l := list.List{Histories: 200, Seed: 7}
 	first := text(l)
-	if first != text(l) || first == text(List{Histories: 200, Seed: 8}) {
+	if first != text(l) || first == text(list.List{Histories: 200, Seed: 8}) {
 		t.Error("the histories do not depend on the seed alone")
 	}
-	if !strings.HasPrefix(text(List{Schedules: 5, Histories: 5}), text(List{Schedules: 5})) {
+	if !strings.HasPrefix(text(list.List{Schedules: 5, Histories: 5}), text(list.List{Schedules: 5})) {
 		t.Error("histories change the schedules")
 	}
 	if strings.Contains(first, "Restart") {
@@ -82,7 +83,7 @@ func clusterOf(c testset.Command, set plan.Set) string {
 
 func TestListFitsTheBank(t *testing.T) {
 	testenv.Long(t)
-	l := List{Schedules: 100, Histories: 100, Seed: 1, Restarts: true}
+	l := list.List{Schedules: 100, Histories: 100, Seed: 1, Restarts: true}
 	for _, bank := range []string{"clusters: 1", "clusters: 2, nodes_per_cluster: 1", "nodes_per_cluster: 2", "clusters: 4, nodes_per_cluster: 5"} {
 		listed(t, l, plan.Options{Course: "{bank: {" + bank + "}}"})
 	}
@@ -118,7 +119,7 @@ func approach(t *testing.T, s schedule.Schedule) []string {
 func TestReferenceServerReachesItsPoints(t *testing.T) {
 	testenv.Long(t)
 	flags := plan.Options{Course: "{bank: {clusters: 2}}"}
-	points := referencePoints(listed(t, List{Schedules: 1}, flags).Sets[0].Topology)
+	points := list.ReferencePoints(listed(t, list.List{Schedules: 1}, flags).Sets[0].Topology)
 	approaches := map[string]schedule.Schedule{}
 	generator := schedule.NewGenerator(points, 1, false)
 	for range 5000 {
@@ -135,7 +136,7 @@ func TestReferenceServerReachesItsPoints(t *testing.T) {
 	for _, point := range slices.Sorted(maps.Keys(approaches)) {
 		schedules = append(schedules, approaches[point])
 	}
-	p, err := writePlan(filepath.Join(t.TempDir(), "points.csv"), &flags, schedules...)
+	p, err := list.WritePlan(filepath.Join(t.TempDir(), "points.csv"), &flags, schedules...)
 	if err != nil {
 		t.Fatal(err)
 	}

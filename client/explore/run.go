@@ -1,18 +1,17 @@
 package explore
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"os"
 	"path/filepath"
 	"slices"
 
+	"paxbank/client/explore/list"
 	"paxbank/client/explore/schedule"
 	"paxbank/client/explore/shrink"
 	"paxbank/client/harness"
 	"paxbank/client/input/plan"
-	"paxbank/client/input/testset"
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
 	"paxbank/client/nodes/launch"
@@ -23,39 +22,7 @@ import (
 
 // Bank returns a plan with the bank that the flags describe. dir is that of the results.
 func Bank(dir string, flags *plan.Options) (*plan.Plan, error) {
-	return writePlan(filepath.Join(dir, "probe.csv"), flags, schedule.Schedule{Commands: []string{"Wait(quiet)"}})
-}
-
-// writePlan writes schedules as an ordinary test set, and reads it as a user's.
-func writePlan(path string, flags *plan.Options, schedules ...schedule.Schedule) (*plan.Plan, error) {
-	var sets []testset.Set
-	for i, s := range schedules {
-		set := testset.Set{Number: i + 1, Live: s.Live}
-		for _, text := range s.Commands {
-			set.Commands = append(set.Commands, testset.Command{Text: text})
-		}
-		sets = append(sets, set)
-	}
-	return writeSets(path, flags, sets)
-}
-
-func writeSets(path string, flags *plan.Options, sets []testset.Set) (*plan.Plan, error) {
-	file := testset.File{Sets: sets}
-	var text bytes.Buffer
-	if err := file.Format(&text); err != nil {
-		return nil, err
-	}
-	if err := os.WriteFile(path, text.Bytes(), 0o644); err != nil {
-		return nil, err
-	}
-	p, err := flags.Read(path)
-	if err != nil {
-		return nil, err
-	}
-	for i := range p.Sets { // a course may give other banks to the numbers of its own sets
-		p.Sets[i].Topology = p.Sets[0].Topology
-	}
-	return p, nil
+	return list.WritePlan(filepath.Join(dir, "probe.csv"), flags, schedule.Schedule{Commands: []string{"Wait(quiet)"}})
 }
 
 // running is a bank between two schedules.
@@ -69,7 +36,7 @@ type afterSet func(i int, b running, set *record.Set, v *result.SetVerdict) erro
 
 // plan returns the schedules as the plan of a run.
 func (x *exploration) plan(name string, schedules []schedule.Schedule) (*plan.Plan, error) {
-	p, err := writePlan(filepath.Join(x.Reduce.Harness.Dir, name+".csv"), &x.Reduce.Bank, schedules...)
+	p, err := list.WritePlan(filepath.Join(x.Reduce.Harness.Dir, name+".csv"), &x.Reduce.Bank, schedules...)
 	if err == nil && isTraffic(schedules[0]) { // a batch has nothing else then
 		asTraffic(p)
 	}

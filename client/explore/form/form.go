@@ -24,6 +24,11 @@ type Form struct {
 	traits  map[trait]bool
 }
 
+// OfPlan returns the form of a plan that was read with some flags.
+func OfPlan(p *plan.Plan, flags plan.Options) (*Form, error) {
+	return Of(p, *flags.Elsewhere(p, p.Sets[0].Number))
+}
+
 // Of returns the form of a test set. flags give its bank to a file in another directory.
 func Of(course *plan.Plan, flags plan.Options) (*Form, error) {
 	flags.Unattended = false // a small set says little about its bank

@@ -1,10 +1,12 @@
-package explore
+// Package list turns generated schedules into test sets. It runs none of them.
+package list
 
 import (
 	"errors"
 	"os"
 	"strings"
 
+	"paxbank/client/explore/form"
 	"paxbank/client/explore/schedule"
 	"paxbank/client/input/plan"
 	"paxbank/internal/topology"
@@ -29,8 +31,8 @@ var referencePasses = []string{
 	"Aa AB aA Bb bB BA Aa aA AB Bb bB BA",
 }
 
-// referencePoints returns the points that the reference server has in a bank.
-func referencePoints(bank *topology.Topology) (points []schedule.Point) {
+// ReferencePoints returns the points that the reference server has in a bank.
+func ReferencePoints(bank *topology.Topology) (points []schedule.Point) {
 	nodes := map[byte]string{}
 	var leaders []string
 	for i, c := range transferClusters(bank) {
@@ -66,11 +68,11 @@ func transferClusters(bank *topology.Topology) (clusters []topology.Cluster) {
 func (l List) Plan(path string, flags plan.Options) (*plan.Plan, error) {
 	defer os.Remove(path) // the plan has its content
 	flags = Fresh(flags)
-	bank, err := writePlan(path, &flags, schedule.Schedule{Commands: []string{"Wait(quiet)"}})
+	bank, err := WritePlan(path, &flags, schedule.Schedule{Commands: []string{"Wait(quiet)"}})
 	if err != nil {
 		return nil, err
 	}
-	points := referencePoints(bank.Sets[0].Topology)
+	points := ReferencePoints(bank.Sets[0].Topology)
 	if len(points) == 0 && l.Schedules > 0 {
 		return nil, errors.New("this bank has no transfer that needs a message between nodes, so there is nothing to hold")
 	}
@@ -82,7 +84,17 @@ func (l List) Plan(path string, flags plan.Options) (*plan.Plan, error) {
 	for i := range l.Histories {
 		schedules = append(schedules, schedule.History(bank.Sets[0].Topology, l.Seed, i+1, l.Restarts))
 	}
-	return writePlan(path, &flags, schedules...)
+	return WritePlan(path, &flags, schedules...)
+}
+
+// PlanLike is Plan with histories in the form of a course's file.
+func (l List) PlanLike(f *form.Form, path string) (*plan.Plan, error) {
+	defer os.Remove(path) // the plan has its content
+	sets, err := f.Draw(l.Seed, 1, l.Histories)
+	if err != nil {
+		return nil, err
+	}
+	return f.Write(path, sets)
 }
 
 // Fresh gives each schedule a new bank, also in a course that keeps balances.

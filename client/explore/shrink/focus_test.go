@@ -86,7 +86,7 @@ func courseForm(t *testing.T) *form.Form {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f, err := FormOf(course, flags)
+	f, err := form.OfPlan(course, flags)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -345,8 +345,3 @@ func (r *reproduction) args() []string { return r.Command(r.path, r.topologyFlag
 func (r *reproduction) topologyFlags() *plan.Options {
 	return r.Bank.Elsewhere(r.plan, r.sets()[len(r.before)].Number)
 }
-
-// FormOf returns the form of a plan that was read with some flags.
-func FormOf(p *plan.Plan, flags plan.Options) (*form.Form, error) {
-	return form.Of(p, *flags.Elsewhere(p, p.Sets[0].Number))
-}

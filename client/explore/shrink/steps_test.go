@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"paxbank/client/explore/form"
 	"paxbank/client/input/plan"
 )
 
@@ -16,7 +17,7 @@ func TestTheStepsCanBeCopied(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		f, err := FormOf(p, plan.Options{})
+		f, err := form.OfPlan(p, plan.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -6,16 +6,15 @@ import (
 	"path/filepath"
 	"time"
 
-	"paxbank/client/explore"
 	"paxbank/client/explore/form"
-	"paxbank/client/explore/shrink"
+	"paxbank/client/explore/list"
 	"paxbank/client/input/plan"
 	"paxbank/internal/yamlfile"
 )
 
 // Generated is the `explore` field of a section: schedules in place of a test set.
 type Generated struct {
-	explore.List
+	list.List
 	ShrinkBudget time.Duration // for each failure
 	// Like: the histories have the form of the section's test set, and count like the sets of any file.
 	Like bool `json:",omitzero"`
@@ -97,7 +96,7 @@ func ReadPlan(path string, g *Generated, options plan.Options) (*plan.Plan, erro
 	if err != nil {
 		return nil, err
 	}
-	return explore.PlanLike(g.List, like, generated)
+	return g.PlanLike(like, generated)
 }
 
 // ReadForm returns the form of a test set.
@@ -106,7 +105,7 @@ func ReadForm(path string, options plan.Options) (*form.Form, error) {
 	if err != nil {
 		return nil, err
 	}
-	return shrink.FormOf(course, options)
+	return form.OfPlan(course, options)
 }
 
 // ReducedName names, in a run's directory, the record of a reduced set, and with ".csv" the set itself.
