@@ -13,6 +13,7 @@ import (
 
 	"paxbank/client/grade/worker"
 	"paxbank/client/harness"
+	_ "paxbank/client/input/workbook/xlsx" // test sets may be workbooks
 	"paxbank/client/judge/result"
 	"paxbank/client/nodes/launch"
 	"paxbank/client/support/invoked"

@@ -29,6 +29,7 @@ import (
 	"runtime"
 
 	"paxbank/client/grade/suite"
+	_ "paxbank/client/input/workbook/xlsx" // test sets may be workbooks
 )
 
 func main() {

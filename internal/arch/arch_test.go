@@ -107,6 +107,15 @@ func TestArrowsPointOneWay(t *testing.T) {
 	report(t, checkArrows(module(t), arrows))
 }
 
+func TestProgramsThatReadTestSetsReadWorkbooks(t *testing.T) {
+	const workbook = Module + "/client/input/workbook"
+	for _, p := range module(t) {
+		if p.Name == "main" && slices.Contains(p.Deps, workbook) && !slices.Contains(p.Deps, workbook+"/xlsx") {
+			t.Errorf("%s would panic on a workbook: import _ %q", p.local(), workbook+"/xlsx")
+		}
+	}
+}
+
 func TestNoDecisionReadsADiagnosis(t *testing.T) {
 	for _, path := range slices.Concat(deciding, decidingPackages, passingOn) {
 		if _, err := os.Stat(filepath.Join(root, path)); err != nil {

@@ -14,6 +14,7 @@ import (
 // pkg contains the fields of `go list -json` that the rules need.
 type pkg struct {
 	ImportPath   string
+	Name         string
 	Dir          string
 	Standard     bool
 	GoFiles      []string
@@ -40,7 +41,7 @@ func local(importPath string) string {
 func load(root string) ([]*pkg, error) {
 	// -e: errors in a package are reported when it is compiled.
 	cmd := exec.Command("go", "list", "-e", "-deps",
-		"-json=ImportPath,Dir,Standard,GoFiles,TestGoFiles,XTestGoFiles,Imports,TestImports,XTestImports,Deps", "./...")
+		"-json=ImportPath,Name,Dir,Standard,GoFiles,TestGoFiles,XTestGoFiles,Imports,TestImports,XTestImports,Deps", "./...")
 	cmd.Dir = root
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr

@@ -100,6 +100,9 @@ var arrows = []arrow{
 	{from: "adapter", only: []string{"internal/...", "proto/..."}, why: "other modules import it, so it depends on little"},
 	{from: "proto/...", only: []string{}, why: "the contract depends on no other package"},
 	{from: "site/page", never: []string{"client/input/workbook"}, why: "the reader of workbooks is too large for a page"},
+	{from: "client/...", except: []string{"client", "client/cli"}, never: []string{"client/input/workbook/xlsx"},
+		why: "only programs import it, so that tests need not link its library"},
+	{from: "client/grade/suite", never: []string{"client/harness"}, why: "reading a suite runs nothing"},
 	{from: "site/world", never: []string{"client/nodes/runner", "client/nodes/session", "server/service", "server/sim/..."},
 		why: "the page has its own clock, links and client, and only the core is that of real nodes"},
 

@@ -17,6 +17,8 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	_ "paxbank/client/input/workbook/xlsx"
+
 	"paxbank/client/input/course"
 )
 

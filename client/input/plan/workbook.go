@@ -38,7 +38,7 @@ func expectedOf(tests string, all []string) string {
 var someCommand = regexp.MustCompile(`(?m)(^|,)"?\(([0-9]+|[A-Z], *[A-Z])(, *\w+)*\)`)
 
 // mayBeUsed reports whether a sheet has commands or checks, and not instructions or a list of students.
-func mayBeUsed(book *workbook.Book, name string) bool {
+func mayBeUsed(book workbook.Book, name string) bool {
 	sheet, err := book.Sheet(name, false) // a negative number alone makes no test set
 	if err != nil || someCommand.Match(sheet.CSV) {
 		return true
@@ -127,7 +127,7 @@ func beginsSet(layout testset.Layout, sheet *workbook.Sheet) func(line int) bool
 }
 
 // isStray reports whether a sheet has expected results, by its name or its content, that belong to no sheet.
-func isStray(book *workbook.Book, name string, all []string) bool {
+func isStray(book workbook.Book, name string, all []string) bool {
 	if isExpectedSheet(name) {
 		return !slices.ContainsFunc(all, func(tests string) bool { return !isExpectedSheet(tests) && expectedOf(tests, all) == name })
 	}
@@ -170,7 +170,7 @@ func (read sheets) expected(path string, data []byte, name string) (text []byte,
 	return sheet.CSV, label, nil
 }
 
-func (read sheets) sheet(book *workbook.Book, label, name string, reads bool) (*workbook.Sheet, error) {
+func (read sheets) sheet(book workbook.Book, label, name string, reads bool) (*workbook.Sheet, error) {
 	sheet, err := book.Sheet(name, reads)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", label, err)

@@ -8,6 +8,12 @@ import (
 // maxMergedCells bounds the work for merged cells, whose ranges may overlap in a damaged file.
 const maxMergedCells = 20_000_000
 
+// Area is a range of merged cells, counted from 1.
+type Area struct {
+	Name                     string
+	Left, Top, Right, Bottom int
+}
+
 // Spread gives the value of merged cells to the rows beside them for which wants holds. Without it, only the first
 // row has the value. Spread warns wherever what is read may differ from what the sheet shows; with explain, also of
 // every value that it repeats outside the first column.
@@ -22,24 +28,24 @@ func (s *Sheet) Spread(wants func(line int) bool, explain bool) error {
 	}
 	left := maxMergedCells
 	for _, a := range s.merged {
-		value, repeated, hidden, wide := s.cell(a.left, a.top), false, false, false
-		for line := a.top; line <= min(a.bottom, len(s.cells)); line++ {
+		value, repeated, hidden, wide := s.cell(a.Left, a.Top), false, false, false
+		for line := a.Top; line <= min(a.Bottom, len(s.cells)); line++ {
 			row := s.cells[line-1]
 			if left -= len(row) + 1; left < 0 {
 				return fmt.Errorf("sheet %s has more than %d merged cells", s.Name, maxMergedCells)
 			}
-			for column := a.left; column <= min(a.right, len(row)); column++ {
+			for column := a.Left; column <= min(a.Right, len(row)); column++ {
 				hidden = hidden || row[column-1] != "" && row[column-1] != value
 			}
 			first := slices.IndexFunc(row, func(text string) bool { return text != "" })
 			if first < 0 || value == "" || isComment(row[first]) {
 				continue
 			}
-			isTitle := first == a.left-1 && len(row) <= a.right
-			wide = wide || !isTitle && a.right > a.left && used[a.left+1] > 0
-			if s.cell(a.left, line) == "" && wants(line) {
-				s.cells[line-1] = append(row, make([]string, max(0, a.left-len(row)))...)
-				s.cells[line-1][a.left-1], repeated = value, true
+			isTitle := first == a.Left-1 && len(row) <= a.Right
+			wide = wide || !isTitle && a.Right > a.Left && used[a.Left+1] > 0
+			if s.cell(a.Left, line) == "" && wants(line) {
+				s.cells[line-1] = append(row, make([]string, max(0, a.Left-len(row)))...)
+				s.cells[line-1][a.Left-1], repeated = value, true
 			}
 		}
 		switch {
@@ -47,7 +53,7 @@ func (s *Sheet) Spread(wants func(line int) bool, explain bool) error {
 			s.warn(a, "hide other values, which are read too")
 		case wide:
 			s.warn(a, "are read as the first of their columns only")
-		case repeated && explain && a.left > 1:
+		case repeated && explain && a.Left > 1:
 			s.warn(a, fmt.Sprintf("are read as %.40q in each of their rows", value))
 		}
 	}
@@ -64,6 +70,6 @@ func (s *Sheet) cell(column, line int) string {
 	return s.cells[line-1][column-1]
 }
 
-func (s *Sheet) warn(a area, text string) {
-	s.Warnings = append(s.Warnings, fmt.Sprintf("the merged cells %s!%s %s", s.Name, a.name, text))
+func (s *Sheet) warn(a Area, text string) {
+	s.Warnings = append(s.Warnings, fmt.Sprintf("the merged cells %s!%s %s", s.Name, a.Name, text))
 }

@@ -1,4 +1,4 @@
-package workbook
+package xlsx
 
 import (
 	"errors"
@@ -28,7 +28,7 @@ var (
 )
 
 // showsDate reports whether the style with a number shows a date or a time.
-func (b *Book) showsDate(number string) bool {
+func (b *book) showsDate(number string) bool {
 	if shows, known := b.dateStyles[number]; known {
 		return shows
 	}
@@ -56,10 +56,10 @@ func (s *survey) addDate(c cell) {
 }
 
 // showDates replaces the numbers of days by their dates.
-func (s *Sheet) showDates(dates []date) {
+func showDates(cells [][]string, dates []date) {
 	for _, d := range dates {
-		if d.row <= len(s.cells) && d.column <= len(s.cells[d.row-1]) {
-			s.cells[d.row-1][d.column-1] = d.text
+		if d.row <= len(cells) && d.column <= len(cells[d.row-1]) {
+			cells[d.row-1][d.column-1] = d.text
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package workbook
+package xlsx
 
 import (
 	"runtime"
@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/xuri/excelize/v2"
+
+	"paxbank/client/input/workbook"
 )
 
 func TestARepeatedTextIsRefusedBeforeItIsUnfolded(t *testing.T) {
@@ -20,7 +22,7 @@ func TestARepeatedTextIsRefusedBeforeItIsUnfolded(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	book, err := Open(data.Bytes())
+	book, err := open(data.Bytes())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,7 +34,7 @@ func TestARepeatedTextIsRefusedBeforeItIsUnfolded(t *testing.T) {
 	if err == nil || err.Error() != "sheet Sheet1 has more than 64 MiB of text" {
 		t.Errorf("error: %v", err)
 	}
-	if used := after.TotalAlloc - before.TotalAlloc; used > maxUnpacked {
+	if used := after.TotalAlloc - before.TotalAlloc; used > workbook.MaxUnpacked {
 		t.Errorf("the refusal took %d bytes", used)
 	}
 }

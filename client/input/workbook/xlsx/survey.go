@@ -1,4 +1,4 @@
-package workbook
+package xlsx
 
 import (
 	"bytes"
@@ -14,6 +14,8 @@ import (
 
 	"github.com/xuri/excelize/v2"
 	"golang.org/x/net/html/charset"
+
+	"paxbank/client/input/workbook"
 )
 
 // survey is what the library's reader of rows passes over in silence: it stops at broken XML as at the end of the
@@ -24,17 +26,11 @@ type survey struct {
 	hasRows bool
 	// sharedText is the size of the shared texts in all cells, in bytes. The file has each of them only once.
 	sharedText int64
-	merged     []area
+	merged     []workbook.Area
 	dates      []date
 }
 
-// area is a range of merged cells, counted from 1.
-type area struct {
-	name                     string
-	left, top, right, bottom int
-}
-
-func (b *Book) part(name string) []byte {
+func (b *book) part(name string) []byte {
 	part, _ := b.file.Pkg.Load(name)
 	data, _ := part.([]byte)
 	return data
@@ -53,7 +49,7 @@ type relationship struct {
 }
 
 // relationships returns those of a part, with their targets as names of parts.
-func (b *Book) relationships(part string) ([]relationship, error) {
+func (b *book) relationships(part string) ([]relationship, error) {
 	var file struct {
 		All []relationship `xml:"Relationship"`
 	}
@@ -69,7 +65,7 @@ func (b *Book) relationships(part string) ([]relationship, error) {
 }
 
 // findSheets finds the part of each sheet with cells.
-func (b *Book) findSheets() error {
+func (b *book) findSheets() error {
 	top, err := b.relationships("")
 	at := slices.IndexFunc(top, func(r relationship) bool { return strings.HasSuffix(r.Type, "/officeDocument") })
 	if at < 0 {
@@ -103,7 +99,7 @@ func (b *Book) findSheets() error {
 }
 
 // survey returns the survey of a sheet, or nil if there is no such sheet with cells.
-func (b *Book) survey(name string) *survey {
+func (b *book) survey(name string) *survey {
 	name = strings.ToLower(name)
 	part, ok := b.parts[name]
 	if ok && b.surveys[name] == nil {
@@ -142,7 +138,7 @@ func damaged(row int, err error) error {
 }
 
 // read reads the XML of a sheet.
-func (s *survey) read(data []byte, book *Book) error {
+func (s *survey) read(data []byte, book *book) error {
 	if len(bytes.TrimSpace(data)) == 0 {
 		return damaged(1, errors.New("its content is missing"))
 	}
@@ -169,7 +165,7 @@ func (s *survey) read(data []byte, book *Book) error {
 // sheetReader is the state of a survey between two tokens.
 type sheetReader struct {
 	*survey
-	book    *Book
+	book    *book
 	row     int
 	cell    cell
 	inValue bool
@@ -238,7 +234,7 @@ func (r *sheetReader) endCell(c cell) error {
 }
 
 // measureTexts returns the size of each shared text in bytes, up to any damage.
-func (b *Book) measureTexts() (sizes []int) {
+func (b *book) measureTexts() (sizes []int) {
 	var table struct {
 		Texts []struct {
 			Plain string   `xml:"t"`
@@ -254,7 +250,7 @@ func (b *Book) measureTexts() (sizes []int) {
 }
 
 // textSize returns the size of the shared text that a cell's value names.
-func (b *Book) textSize(index string) (size int, found bool) {
+func (b *book) textSize(index string) (size int, found bool) {
 	i, err := strconv.ParseUint(strings.TrimSpace(index), 10, 31)
 	if err != nil || int(i) >= len(b.textSizes) {
 		return 0, false
@@ -268,6 +264,8 @@ func (s *survey) addMerged(name string) {
 	left, top, err := excelize.CellNameToCoordinates(from)
 	right, bottom, errTo := excelize.CellNameToCoordinates(to)
 	if err == nil && errTo == nil {
-		s.merged = append(s.merged, area{name, min(left, right), min(top, bottom), max(left, right), max(top, bottom)})
+		s.merged = append(s.merged, workbook.Area{
+			Name: name, Left: min(left, right), Top: min(top, bottom), Right: max(left, right), Bottom: max(top, bottom),
+		})
 	}
 }

@@ -1,4 +1,4 @@
-package workbook
+package xlsx
 
 import (
 	"errors"
@@ -6,10 +6,12 @@ import (
 	"testing"
 
 	"github.com/xuri/excelize/v2"
+
+	"paxbank/client/input/workbook"
 )
 
 // sample has a sheet of tests whose set number is a merged cell, a hidden sheet and an empty one.
-func sample(t *testing.T) *Book {
+func sample(t *testing.T) *book {
 	t.Helper()
 	f := excelize.NewFile()
 	_, errHidden := f.NewSheet("Notes")
@@ -22,14 +24,14 @@ func sample(t *testing.T) *Book {
 		f.SetSheetVisible("Notes", false),
 	)
 	data, errWrite := f.WriteToBuffer()
-	if err != nil || errWrite != nil || !Is(data.Bytes()) {
+	if err != nil || errWrite != nil || !workbook.Is(data.Bytes()) {
 		t.Fatal(err, errWrite)
 	}
-	book, err := Open(data.Bytes())
+	opened, err := open(data.Bytes())
 	if err != nil {
 		t.Fatal(err)
 	}
-	return book
+	return opened.(*book)
 }
 
 func TestSheetBecomesCSV(t *testing.T) {
@@ -54,11 +56,20 @@ func TestSheetBecomesCSV(t *testing.T) {
 	}
 }
 
+func TestCellsAreNamedAsInASpreadsheet(t *testing.T) {
+	for column := 1; column <= excelize.MaxColumns; column++ {
+		want, _ := excelize.CoordinatesToCellName(column, 7)
+		if got := new(workbook.Sheet).Cell(7, column); got != want {
+			t.Fatalf("column %d is %s, want %s", column, got, want)
+		}
+	}
+}
+
 func TestWhatIsNoSheet(t *testing.T) {
 	if _, err := sample(t).Sheet("Tests", false); err == nil {
 		t.Error("a sheet that does not exist was read")
 	}
-	if _, err := Open([]byte("PK\x03\x04 and no more")); err == nil {
+	if _, err := open([]byte("PK\x03\x04 and no more")); err == nil {
 		t.Error("a damaged file was opened")
 	}
 }
@@ -73,7 +84,7 @@ func TestADateIsNoNumber(t *testing.T) {
 		}
 	}
 	data, err := f.WriteToBuffer()
-	book, errOpen := Open(data.Bytes())
+	book, errOpen := open(data.Bytes())
 	if err != nil || errOpen != nil {
 		t.Fatal(err, errOpen)
 	}
