@@ -190,7 +190,7 @@ func TestErrors(t *testing.T) {
 		}
 	}
 	out, err := command(t, "--help").CombinedOutput()
-	if err != nil || !bytes.HasPrefix(out, []byte("usage: server --id")) {
+	if err != nil || !bytes.HasPrefix(out, []byte("usage: paxbank-server --id")) {
 		t.Errorf("--help: %v, %q", err, out)
 	}
 }

@@ -156,7 +156,7 @@ func dueOf(l *load) (due int64) {
 // Under any outage, each operation that was due is counted once, none commits long after its deadline, and none that
 // the bank has executed is taken for failed.
 func TestCountsAddUpUnderAnyOutage(t *testing.T) {
-	for seed := range testenv.Seeds(6) * len(symptoms) {
+	for seed := range testenv.Seeds(t, 6) * len(symptoms) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { countUnderOutage(t, seed) })
 		})

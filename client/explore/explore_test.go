@@ -14,7 +14,8 @@ import (
 	"paxbank/client/explore/schedule"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	_ "paxbank/internal/testenv/seeded"
+	"paxbank/internal/testenv"
+	"paxbank/internal/testenv/seeded"
 	"paxbank/internal/topology"
 )
 
@@ -47,8 +48,9 @@ func end(b *batch, verdict result.Verdict) error {
 
 // Whichever banks run, and however long their sets take, the sets that have begun are the first ones of the search.
 func TestFirstSetsRunFirst(t *testing.T) {
+	testenv.Long(t)
 	dir := t.TempDir()
-	rapid.Check(t, func(t *rapid.T) {
+	seeded.Check(t, func(t *rapid.T) {
 		x := searchOf(dir, 1000)
 		x.drawn = firstTraffic + trafficRun
 		var banks [3]*batch
@@ -86,6 +88,7 @@ func TestASearchGoesOnWhereEachBankHasStopped(t *testing.T) {
 }
 
 func TestAGrownBatchEqualsOneThatWasReadWhole(t *testing.T) {
+	testenv.Long(t)
 	x := searchOf(t.TempDir(), 1000)
 	x.Histories, x.Schedules = 0, 1000
 	x.generator = schedule.NewGenerator(list.ReferencePoints(x.bank), 1, false)

@@ -100,6 +100,7 @@ func (k *played) play(attempts string) *gradebook.Class {
 }
 
 func TestWhichAttemptCounts(t *testing.T) {
+	testenv.System(t)
 	for name, c := range map[string]struct {
 		attempts string
 		points   float64
@@ -128,6 +129,7 @@ func TestWhichAttemptCounts(t *testing.T) {
 }
 
 func TestClassPageNamesASecondFailure(t *testing.T) {
+	testenv.System(t)
 	for attempts, want := range map[string]bool{"pfps ppp": false, "fx fpp": false, "pfx pfps ppp": true} {
 		page := testenv.ReadFile(t, newPlayed(t).play(attempts).Dir, gradebook.ClassPageFile)
 		if strings.Contains(page, "a second failure of a set was set aside") != want {
@@ -182,6 +184,7 @@ func TestFilesBesideWithoutBubblewrap(t *testing.T) {
 }
 
 func TestAnEndingIsTriedAgainWithOtherTools(t *testing.T) {
+	testenv.System(t)
 	k := newPlayed(t)
 	k.add("bob", gradetest.Files{"bank.py": "other"})
 	k.add("cy", gradetest.Files{"bank.py": "wrong"})
@@ -204,6 +207,7 @@ func TestAnEndingWithoutPointsIsListedOnce(t *testing.T) {
 }
 
 func TestCertainPoints(t *testing.T) {
+	testenv.System(t)
 	k := newPlayed(t)
 	k.add("wrong", gradetest.Files{"bank.py": "wrong"})
 	k.add("not started", gradetest.Files{"bank.py": "", intake.ManifestFile: "node: [\n"})

@@ -50,6 +50,7 @@ func TestGeneratedSectionErrors(t *testing.T) {
 
 // A report cannot paste a longer set, and students have no file with the schedules.
 func TestSchedulesCanBePasted(t *testing.T) {
+	testenv.System(t)
 	s, err := suiteFrom(t, fmt.Sprintf("sections: [{explore: {schedules: %d, restarts: true}}]", suite.MaxSchedules))
 	if err != nil {
 		t.Fatal(err)

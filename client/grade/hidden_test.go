@@ -216,6 +216,7 @@ func tell(v reflect.Value, field, secret string, r *rand.Rand) {
 }
 
 func TestNoTextOfARunReachesAHiddenSection(t *testing.T) {
+	testenv.System(t)
 	s, err := suiteFrom(t, "sections: [{testset: basics.csv, commands: hidden, performance: [{measure: throughput, want: '>=5'}]}]")
 	if err != nil {
 		t.Fatal(err)

@@ -124,7 +124,7 @@ func TestHistories(t *testing.T) {
 	sim := newSimulator(t)
 	t.Setenv("TMPDIR", memoryDir(t))
 	failures := 0
-	for seed := *firstSeed; seed < *firstSeed+testenv.Seeds(*histories); seed++ {
+	for seed := *firstSeed; seed < *firstSeed+testenv.Seeds(t, *histories); seed++ {
 		play := func(steps []step) (violation string) {
 			synctest.Test(t, func(t *testing.T) {
 				w := sim.newWorld(t.TempDir())

@@ -51,6 +51,7 @@ func labSuite(sets, fields string) string {
 }
 
 func TestWhatATrialSays(t *testing.T) {
+	testenv.System(t)
 	testenv.NeedLinux(t)
 	const typed = "start: sh bank.sh\ntype: {transfer: '{from} {to} {amount}'}\nask: [db]\n"
 	pass, fail := score.SetRun{Verdict: result.Pass}, score.SetRun{Verdict: result.Fail, Note: "money is lost"}

@@ -10,7 +10,7 @@ import (
 
 	"paxbank/client/support/escape"
 	"paxbank/client/support/shell"
-	_ "paxbank/internal/testenv/seeded"
+	"paxbank/internal/testenv/seeded"
 )
 
 func TestCommandLine(t *testing.T) {
@@ -23,7 +23,7 @@ func TestCommandLine(t *testing.T) {
 
 // launch.Split splits a command line into the original words, whatever they contain.
 func TestCommandLineSplits(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seeded.Check(t, func(t *rapid.T) {
 		words := rapid.SliceOfN(rapid.StringMatching(`[a-z'"\\ $*\n=;&{}~#-]{0,8}`), 1, 6).Draw(t, "words")
 		line := escape.CommandLine(words)
 		if got, err := shell.Split(line); err != nil || !slices.Equal(got, words) {

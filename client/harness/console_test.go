@@ -29,6 +29,7 @@ func TestMain(m *testing.M) {
 
 // A program that was not told to run a set fails nothing, and its output is kept in any case.
 func TestConsole(t *testing.T) {
+	testenv.Long(t)
 	dir := t.TempDir()
 	testset := filepath.Join(dir, "t.csv")
 	if err := os.WriteFile(testset, []byte("1,\"(21, 22, 2)\",\n"), 0o644); err != nil {

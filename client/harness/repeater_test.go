@@ -15,6 +15,7 @@ import (
 	"paxbank/client/nodes/fakebank"
 	"paxbank/client/record"
 	"paxbank/client/report"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -130,6 +131,7 @@ func keptRun(t *testing.T, aborts func(n int64) bool) (verdicts []result.Verdict
 }
 
 func TestReplaysDecideNoVerdict(t *testing.T) {
+	testenv.Long(t)
 	const pass, fail, unknown = result.Pass, result.Fail, result.Unknown
 	const named = "set 1 went wrong in the replay for set 2: item 1 is 10, and was 9"
 	for _, c := range []struct {

@@ -49,6 +49,7 @@ func TestScenarios(t *testing.T) {
 // TestTranscriptsRepeat checks that a random script always has the same transcript. Only then do the files that
 // -transcripts writes show whether a change of the code has changed its behavior.
 func TestTranscriptsRepeat(t *testing.T) {
+	testenv.Long(t)
 	testenv.NeedLinux(t)
 	seeds := uint64(12)
 	if *transcriptDir != "" {

@@ -218,7 +218,7 @@ func TestPassWithoutCrossShardCommit(t *testing.T) {
 }
 
 func TestDisputedItemCountsOnce(t *testing.T) {
-	gaps := judge.CombineGaps(judgedRun(t, outcome.Rules{}, "(1,2,1) || 1=9 2=11/12/11;(3,4,1) || 3=9 4=11;(5,6,1) || 5=9 6=11"))
+	gaps := judge.Combine(judgedRun(t, outcome.Rules{}, "(1,2,1) || 1=9 2=11/12/11;(3,4,1) || 3=9 4=11;(5,6,1) || 5=9 6=11")).NotJudged
 	if len(gaps) != 1 || gaps[0].What != "1 item" {
 		t.Errorf("got %v", gaps)
 	}

@@ -11,6 +11,7 @@ import (
 	"paxbank/client/judge"
 	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )
 
@@ -33,7 +34,7 @@ func onFiveNodes(t *testing.T, commands string, paid []int64) SetVerdict {
 // Any node may have been the leader, so it does not matter which one shows which state.
 func TestVerdictAfterLFIgnoresTheNamesOfNodes(t *testing.T) {
 	rng, seen := rand.New(rand.NewPCG(1, 0)), map[Verdict]int{}
-	for range 60 {
+	for range testenv.Cases(t, 60) {
 		commands, states := "(1,2,1)", []int64{0, 1}
 		for k := range 1 + rng.IntN(3) {
 			commands += fmt.Sprintf(" LF (1,2,%d)", 2<<k)
@@ -51,7 +52,7 @@ func TestVerdictAfterLFIgnoresTheNamesOfNodes(t *testing.T) {
 		}
 		seen[one]++
 	}
-	if seen[Pass] == 0 || seen[Fail] == 0 {
+	if min(seen[Pass], seen[Fail]) == 0 && !testenv.Quick(t) {
 		t.Errorf("verdicts: %v", seen)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"paxbank/client/judge/judgetest"
 	"paxbank/client/judge/oracle"
 	"paxbank/client/record"
+	"paxbank/internal/testenv"
 )
 
 // rowModel is a set of four transfers among three items, and a bank that executes one after the other.
@@ -91,7 +92,7 @@ func checkOfRow(set *record.Set, rows []testset.Expectation) Check {
 
 func TestExactlyOneOfARowAndItsNegationPasses(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 0))
-	for range 200 {
+	for range testenv.Cases(t, 200) {
 		m := newRowModel(random)
 		subject, condition := randomRow(random)
 		for _, refusal := range []string{"insufficient_funds", "failed"} {
@@ -108,7 +109,7 @@ func TestExactlyOneOfARowAndItsNegationPasses(t *testing.T) {
 func TestARowPassesIfOneExecutionMeetsIt(t *testing.T) {
 	random := rand.New(rand.NewPCG(2, 0))
 	excused, failed := 0, 0
-	for range 400 {
+	for range testenv.Cases(t, 400) {
 		m, order := newRowModel(random), random.Perm(4)
 		subject, condition := randomRow(random)
 		if strings.Contains(subject, "outcome") && random.IntN(3) > 0 {
@@ -133,7 +134,7 @@ func TestARowPassesIfOneExecutionMeetsIt(t *testing.T) {
 			failed++
 		}
 	}
-	if excused < 20 || failed < 20 {
+	if least := testenv.Cases(t, 20); excused < least || failed < least {
 		t.Errorf("only %d rows were excused, and %d failed", excused, failed)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"paxbank/client/judge/finding"
 	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
+	"paxbank/internal/testenv"
 )
 
 // fromOracle lists the checks of the oracle, "verdict check target: message".
@@ -174,6 +175,7 @@ func TestOracleAndPoints(t *testing.T) {
 
 // The number of checks of a large set is limited, however many commands failed.
 func TestLargeSetIsSummedUp(t *testing.T) {
+	testenv.Long(t)
 	var csv strings.Builder
 	outcomes := make([]string, 2000)
 	for i := range outcomes {

@@ -28,7 +28,7 @@ var stepDivisors = []int{1 << 10, 1 << 14, 1 << 17, 1 << 30}
 func checkSmallerLimits(t *testing.T, usualSeeds uint64, play func(r *rand.Rand, divisor int) []Verdict) {
 	seeds := *limitSeeds
 	if seeds == 0 {
-		seeds = testenv.Seeds(usualSeeds)
+		seeds = testenv.Seeds(t, usualSeeds)
 	}
 
 	seen := map[string]int{}
@@ -45,7 +45,8 @@ func checkSmallerLimits(t *testing.T, usualSeeds uint64, play func(r *rand.Rand,
 	}
 
 	t.Log(seen)
-	if seen["pass to pass"] == 0 || seen["fail to fail"] == 0 || seen["pass to unknown"] == 0 {
+	oneSided := seen["pass to pass"] == 0 || seen["fail to fail"] == 0 || seen["pass to unknown"] == 0
+	if oneSided && !testenv.Quick(t) {
 		t.Errorf("one-sided: %v", seen)
 	}
 }

@@ -206,7 +206,7 @@ func forTinyBanks(t *testing.T, test func(b *tinyBank)) {
 	for _, order := range []string{setting.Conflict, setting.Free, setting.Serial} {
 		for _, rules := range []string{setting.Strict, setting.Lenient} {
 			for _, fault := range []string{setting.Pause, setting.Kill, setting.Partition} {
-				for i := range testenv.Seeds(100) {
+				for i := range testenv.Seeds(t, 100) {
 					b := &tinyBank{rng: rng, midflight: i%2 == 0, set: &record.Set{Topology: top, Order: order, Semantics: rules, Fault: fault}}
 					b.play(i%3 == 0)
 					test(b)
@@ -251,7 +251,7 @@ func TestAnImpossibleStateNeverPasses(t *testing.T) {
 			t.Fatalf("%s on %s\n%s", v.Verdict, tinyName(node), b)
 		}
 	})
-	if impossible < testenv.Seeds(500) {
+	if !testenv.Quick(t) && impossible < testenv.Seeds(t, 500) {
 		t.Errorf("only %d states were impossible", impossible)
 	}
 }

@@ -262,7 +262,7 @@ func (s *smallSet) damage(r *rand.Rand, shown [6][2]int64) [6][2]int64 {
 
 func TestWitnessAgreesWithEnumeration(t *testing.T) {
 	seen := map[Verdict]int{}
-	for seed := range testenv.Seeds[uint64](3000) {
+	for seed := range testenv.Seeds[uint64](t, 3000) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		s := randomSmallSet(r)
 		all := s.executions([]smallState{{balances: [4]int64{10, 10, 10, 10}}})
@@ -284,7 +284,7 @@ func TestWitnessAgreesWithEnumeration(t *testing.T) {
 		}
 		seen[want]++
 	}
-	if min(seen[Pass], seen[Fail]) < testenv.Seeds(500) {
+	if !testenv.Quick(t) && min(seen[Pass], seen[Fail]) < testenv.Seeds(t, 500) {
 		t.Errorf("one-sided: %v", seen)
 	}
 }

@@ -217,7 +217,7 @@ func (b *oneLogBank) set() *record.Set {
 
 func TestKeptSetsOfARightBankPass(t *testing.T) {
 	seeds := []uint64{755, 2019, 2100, 2561, 2882} // several states explain one of their sets
-	for seed := range testenv.Seeds[uint64](150) {
+	for seed := range testenv.Seeds[uint64](t, 150) {
 		seeds = append(seeds, seed)
 	}
 	for _, seed := range seeds {
@@ -306,7 +306,7 @@ func (b *faultyBank) set() *record.Set {
 // It fails if any one node has lost money, which no state of its cluster has.
 func TestFaultsAcrossKeptSets(t *testing.T) {
 	verdicts := map[Verdict]int{}
-	for seed := range testenv.Seeds[uint64](250) {
+	for seed := range testenv.Seeds[uint64](t, 250) {
 		start := [4]int64{0, 10, 10, 10}
 		b := &faultyBank{oneLogBank: oneLogBank{r: rand.New(rand.NewPCG(seed, 4)), balances: start, nodes: [3][4]int64{start, start, start}}}
 		var carry Carry

@@ -19,7 +19,7 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
-	_ "paxbank/internal/testenv/seeded"
+	"paxbank/internal/testenv/seeded"
 	"paxbank/internal/topology"
 )
 
@@ -95,7 +95,7 @@ func short[V any](cfg rapid.MakeConfig) {
 
 func TestHistoryComesBack(t *testing.T) {
 	g := runs(t)
-	rapid.Check(t, func(rt *rapid.T) {
+	seeded.Check(t, func(rt *rapid.T) {
 		run := g.Draw(rt, "run")
 		run.CutOff = false    // its place in the file is the lack of the last line
 		if run.Parts == nil { // that marks an old run, which Read completes

@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"paxbank/client/input/testset"
+	"paxbank/internal/testenv/seeded"
 )
 
 // Every field gets any value, and texts get bytes that are no UTF-8 or that JSON escapes.
@@ -29,7 +30,7 @@ func TestFrequentLinesAreWrittenAsTheStandardLibraryDoes(t *testing.T) {
 		rapid.MakeCustom[logLine](cfg).AsAny(), rapid.MakeCustom[statusLine](cfg).AsAny(),
 	)
 
-	rapid.Check(t, func(t *rapid.T) {
+	seeded.Check(t, func(t *rapid.T) {
 		value := reflect.ValueOf(lines.Draw(t, "line"))
 		line := reflect.New(value.Type())
 		line.Elem().Set(value)

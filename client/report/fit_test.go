@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	_ "paxbank/internal/testenv/seeded"
+	"paxbank/internal/testenv/seeded"
 )
 
 func TestClip(t *testing.T) {
@@ -44,7 +44,7 @@ func TestWrap(t *testing.T) {
 
 // Whatever a table contains, no line is wider than the screen, and no character is lost.
 func TestTablesFitTheScreen(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seeded.Check(t, func(t *rapid.T) {
 		columns := rapid.IntRange(leastColumns, 120).Draw(t, "columns")
 		cell := rapid.StringMatching(`([a-z]{1,12}|[0-9]{1,9} ms|\([0-9]{1,5}, [0-9]{1,5}, 3\))?( [a-zé]{1,40}){0,4}`)
 		header := rapid.SliceOfN(rapid.StringMatching(`>?[A-Z][a-z]{1,9}( [a-z]{1,9})?`), 1, 14).Draw(t, "header")

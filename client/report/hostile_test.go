@@ -17,6 +17,7 @@ import (
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/support/textfmt"
+	"paxbank/internal/testenv/seeded"
 )
 
 // hostile are strings with which a submission could try to inject syntax. Each contains
@@ -151,7 +152,7 @@ func TestLongStringsAreTruncated(t *testing.T) {
 
 // Every format is valid for any string.
 func TestAnyString(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	seeded.Check(t, func(rt *rapid.T) {
 		parts := rapid.SliceOfN(rapid.OneOf(rapid.String(), rapid.SampledFrom(hostile), rapid.SampledFrom(strings.Split("::|##[|\n|\r|`|```|\\|]]>|<|%|,|\x1b[|\xff|@|://|](|-|#", "|"))), 0, 6).Draw(rt, "parts")
 		evil := strings.Join(parts, "")
 		if evil == "" {

@@ -14,6 +14,7 @@ import (
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
+	"paxbank/internal/testenv"
 )
 
 // runOfBugs joins the stored sets of some planted bugs.
@@ -78,6 +79,7 @@ func TestAStatementStandsBelowItsOwnCause(t *testing.T) {
 
 // Whatever the bug and however long the commands, the last screen has the verdict, the mistake and what to type.
 func TestTheLast24LinesAreEnough(t *testing.T) {
+	testenv.Long(t)
 	files, _ := filepath.Glob("../judge/testdata/planted/*.jsonl.gz")
 	if len(files) < 10 {
 		t.Fatalf("only %d stored runs", len(files))

@@ -1,6 +1,7 @@
 package arch
 
 import (
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -9,12 +10,14 @@ import (
 )
 
 func TestPropertyTestsAreSeeded(t *testing.T) {
-	const seeded = "paxbank/internal/testenv/seeded"
-	const format = `{{.ImportPath}} {{join .TestImports " "}} {{join .XTestImports " "}}`
-	for line := range strings.Lines(testenv.Run(t, testenv.ModuleRoot(t), "go", "list", "-f", format, "./...")) {
-		paths := strings.Fields(line)
-		if slices.Contains(paths, "pgregory.net/rapid") && !slices.Contains(paths, seeded) {
-			t.Errorf("the tests of %s draw other cases in every run: import _ %q", paths[0], seeded)
+	for _, p := range module(t) {
+		if !slices.Contains(slices.Concat(p.TestImports, p.XTestImports), "pgregory.net/rapid") || p.local() == "" {
+			continue
+		}
+		for _, file := range slices.Concat(p.TestGoFiles, p.XTestGoFiles) {
+			if strings.Contains(testenv.ReadFile(t, p.Dir, file), "rapid.Check(") {
+				t.Errorf("%s draws other cases in every run: call seeded.Check", filepath.Join(p.local(), file))
+			}
 		}
 	}
 }

@@ -11,7 +11,8 @@ import (
 	"go.uber.org/goleak"
 	"pgregory.net/rapid"
 
-	_ "paxbank/internal/testenv/seeded"
+	"paxbank/internal/testenv"
+	"paxbank/internal/testenv/seeded"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -130,16 +131,16 @@ func bruteForce(initial func(int64) int64, ops []Op) bool {
 
 func TestCheckAgreesWithBruteForce(t *testing.T) {
 	count := map[Verdict]int{}
-	for range 30 { // rapid runs a hundred cases at a time
+	for range 30 { // rapid runs at most a hundred cases at a time
 		againstBruteForce(t, count)
 	}
-	if count[Yes] < 100 || count[No] < 100 {
+	if min(count[Yes], count[No]) < testenv.Cases(t, 100) {
 		t.Errorf("too few cases of one kind: %v", count)
 	}
 }
 
 func againstBruteForce(t *testing.T, count map[Verdict]int) {
-	rapid.Check(t, func(t *rapid.T) {
+	seeded.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(1, 6).Draw(t, "n")
 		items := rapid.Int64Range(2, 4).Draw(t, "items")
 		width := rapid.IntRange(0, 6).Draw(t, "width")

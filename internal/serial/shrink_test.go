@@ -7,6 +7,9 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"paxbank/internal/testenv"
+	"paxbank/internal/testenv/seeded"
 )
 
 // pieceOf returns a piece with items 1 to items, each with a balance of 2.
@@ -24,7 +27,7 @@ func pieceOf(items int64, ops []Op) *piece {
 func TestShrunk(t *testing.T) {
 	two := func(int64) int64 { return 2 }
 	refuted, smaller := 0, 0
-	rapid.Check(t, func(t *rapid.T) {
+	seeded.Check(t, func(t *rapid.T) {
 		items := rapid.Int64Range(2, 3).Draw(t, "items")
 		ops := make([]Op, rapid.IntRange(1, 6).Draw(t, "n"))
 		for i := range ops {
@@ -57,7 +60,7 @@ func TestShrunk(t *testing.T) {
 			}
 		}
 	})
-	if refuted < 10 || smaller < 5 {
+	if tooFew := refuted < 10 || smaller < 5; tooFew && !testenv.Quick(t) {
 		t.Errorf("%d pieces were refuted and %d made smaller: too few", refuted, smaller)
 	}
 }

@@ -17,7 +17,7 @@ const (
 // Long marks a test that takes more than about a second. It runs with `-tags long`, or if -run names it.
 func Long(t testing.TB) {
 	t.Helper()
-	if Quick() {
+	if !currentRequest().includes(longTag) {
 		t.Skip("long test: it runs with -tags long")
 	}
 }
@@ -31,12 +31,34 @@ func System(t testing.TB) {
 	}
 }
 
-// Quick reports whether long tests are left out.
-func Quick() bool { return !currentRequest().includes(longTag) }
+// ShortenedAttr is the attribute of a test that has done less than the long suite asks for. By it, and by the skips,
+// `make test-all` knows what a quick run has left to do.
+const ShortenedAttr = "shortened"
 
-// Seeds returns how many random cases a slow test tries: all, or a tenth in the quick suite and with the race detector.
-func Seeds[N int | uint64](all N) N {
-	if Quick() || buildSetting("-race") == "true" {
+// Quick reports whether the test should do only its share of the quick suite.
+func Quick(t testing.TB) bool {
+	if currentRequest().includes(longTag) {
+		return false
+	}
+	t.Attr(ShortenedAttr, "true")
+	return true
+}
+
+// Seeds returns how many seeds of a property to play: all, one in the quick suite, or a tenth with the race detector.
+func Seeds[N int | uint64](t testing.TB, all N) N {
+	switch {
+	case Quick(t):
+		return 1
+	case buildSetting("-race") == "true":
+		return max(all/10, 1)
+	default:
+		return all
+	}
+}
+
+// Cases returns how many cases a property draws from its one seed: all, or a tenth in the quick suite.
+func Cases(t testing.TB, all int) int {
+	if Quick(t) {
 		return max(all/10, 1)
 	}
 	return all

@@ -1,6 +1,6 @@
 // Package testenv builds the programs that tests run, and states what a test requires.
 //
-// Plain `go test` is the quick suite. Long and System mark the tests that run only on request.
+// Plain `go test` runs the quick tests. Long and System mark the tests that run only on request.
 //
 // A test that cannot run is skipped with a reason that `make test-all` lists at its end. CI installs
 // the optional programs, and fails on every skip that does not come from Unsupported or Optional.

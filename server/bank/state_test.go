@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "paxbank/internal/testenv/seeded"
+	"paxbank/internal/testenv/seeded"
 	"paxbank/server/ids"
 )
 
@@ -191,7 +191,7 @@ func TestOutOfOrderStops(t *testing.T) {
 // The log may contain any entries: the state stays consistent, is equal on two
 // replicas, and survives a checkpoint at any point.
 func TestRandomLog(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	seeded.Check(t, func(rt *rapid.T) {
 		ranges := []Range{{1, 3}}
 		initial := func(int64) int64 { return 10 }
 		a, b := New(ranges, initial), New(ranges, initial)

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
-	_ "paxbank/internal/testenv/seeded"
+	"paxbank/internal/testenv/seeded"
 	"paxbank/server/ids"
 )
 
@@ -21,7 +21,7 @@ func drawBallot(t *rapid.T, name string) ids.Ballot {
 }
 
 func TestEntriesSurviveTheirEncoding(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seeded.Check(t, func(t *rapid.T) {
 		first := rapid.Uint64Range(1, 1<<60).Draw(t, "first")
 		ballot := drawBallot(t, "ballot")
 		var frame, accepted []Entry

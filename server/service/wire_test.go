@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/testing/protocmp"
 	"pgregory.net/rapid"
 
-	_ "paxbank/internal/testenv/seeded"
+	"paxbank/internal/testenv/seeded"
 	pb "paxbank/proto/paxbank/v1"
 	"paxbank/server/ids"
 )
@@ -40,7 +40,7 @@ func drawRequest(t *rapid.T) *pb.TransactionRequest {
 }
 
 func TestReadBatchAsProtobufDoes(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seeded.Check(t, func(t *rapid.T) {
 		batch := &pb.TransactionRequestBatch{Requests: rapid.SliceOfN(rapid.Custom(drawRequest), 0, 5).Draw(t, "requests")}
 		data, err := proto.Marshal(batch)
 		if err != nil {
@@ -87,7 +87,7 @@ func FuzzReadBatch(f *testing.F) {
 }
 
 func TestAppendReplyAsProtobufDoes(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seeded.Check(t, func(t *rapid.T) {
 		var batch pb.TransactionReplyBatch
 		var got []byte
 		for range rapid.IntRange(0, 5).Draw(t, "replies") {
@@ -113,7 +113,7 @@ func TestAppendReplyAsProtobufDoes(t *testing.T) {
 }
 
 func TestReadsAsProtobufDoes(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seeded.Check(t, func(t *rapid.T) {
 		number := rapid.OneOf(rapid.Just(uint64(0)), rapid.Uint64Range(1, 300), rapid.Uint64())
 		batch := &pb.ReadRequestBatch{Epoch: number.Draw(t, "epoch"), Topology: number.Draw(t, "topology"), Level: pb.ReadLevel(rapid.IntRange(0, 9).Draw(t, "level"))}
 		var replies pb.ReadReplyBatch

@@ -19,7 +19,7 @@ const budget = 12 * time.Second
 func TestSeeds(t *testing.T) {
 	started := time.Now()
 	seeds := uint64(0)
-	for time.Since(started) < budget && seeds < testenv.Seeds[uint64](60) {
+	for time.Since(started) < budget && seeds < testenv.Seeds[uint64](t, 60) {
 		seeds++
 		res := Run(Options{Seed: seeds})
 		if res.Failure != nil {

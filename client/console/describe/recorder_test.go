@@ -170,6 +170,7 @@ func newProject(t *testing.T, secondClient string) *fixture {
 }
 
 func TestEnterTakesTheRecipeThatReachesThePrompt(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	s, seen, _ := newProject(t, "printf 'bank> '; read line").hold(&Draft{},
 		[2]string{"builds it", ""}, [2]string{"starts one server", ""}, [2]string{"starts the client", ""}, [2]string{"Path", ""},
@@ -180,6 +181,7 @@ func TestEnterTakesTheRecipeThatReachesThePrompt(t *testing.T) {
 }
 
 func TestServersThatAreNotSeenAreNotSaidToWork(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	_, seen, _ := newProject(t, "printf 'bank> '; read line").hold(&Draft{}, [2]string{"builds it", endOfInput})
 	if strings.Contains(seen, "This works") || !strings.Contains(seen, "listen on 0 ports") {
@@ -276,6 +278,7 @@ func TestCtrlDSkipsTheSearch(t *testing.T) {
 }
 
 func TestAPipeGetsASearchOnlyWithoutAClient(t *testing.T) {
+	testenv.Long(t)
 	for pipe, searches := range map[string]bool{"\n\nsh client.sh {testset}\n": false, "\n\n\n": true} {
 		t.Run("", func(t *testing.T) {
 			t.Parallel()

@@ -126,6 +126,7 @@ func TestTheLogWithAnErrorIsQuoted(t *testing.T) {
 }
 
 func TestRealProcesses(t *testing.T) {
+	testenv.Long(t)
 	testenv.NeedLinux(t)
 	for name, c := range map[string]struct{ script, want string }{
 		"a prompt without a server": {"read line", "waits for input, but the programs listen on 0 ports"},

@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"paxbank/internal/testenv"
 )
 
 func TestMenusAreToldApartByWhatTheyLeadTo(t *testing.T) {
+	testenv.Long(t)
 	starts := []string{"", "Name of the test file: |t.csv|", "Your name: |ann|Name of the test file: |t.csv|"}
 	for _, c := range []struct{ main, submenu, keys string }{
 		{"r) Run the next set\np) Print\nmain> ", "b) Balance\nx) Back\nprint> ", "r p b x"},

@@ -140,7 +140,7 @@ func verdictOf(d *Console, set *testset.Set, bank *topology.Topology, parts []Pa
 func TestOnlyProvenLinePatternsCostPoints(t *testing.T) {
 	bank, _ := topology.Uniform(1, 3, 300, 10)
 	count := map[string]int{}
-	for seed := range testenv.Seeds[uint64](300) {
+	for seed := range testenv.Seeds[uint64](t, 300) {
 		r := rand.New(rand.NewPCG(seed, 49))
 		s, set := randomStyle(r), &testset.Set{Number: 1}
 		if r.IntN(2) == 0 {
@@ -170,7 +170,7 @@ func TestOnlyProvenLinePatternsCostPoints(t *testing.T) {
 		count["right "+string(ofRight)]++
 		count["wrong "+string(ofFaulty)]++
 	}
-	if testenv.Quick() { // a few seeds need not cover both sides
+	if testenv.Quick(t) { // a few seeds need not cover both sides
 		return
 	}
 	if count["right unknown"] == 0 || count["right pass"] < 200 || count["wrong fail"] < 200 {

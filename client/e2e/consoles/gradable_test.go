@@ -178,7 +178,7 @@ func someOf(random *rand.Rand, lines ...string) (text string) {
 // Whatever fields a person gives, fitting or not: with a confirmed description, a right bank passes every graded set.
 func TestWhatIsConfirmedCanBeGraded(t *testing.T) {
 	t.Parallel()
-	seeds, confirmed := testenv.Seeds(*descriptions), uint64(0)
+	seeds, confirmed := testenv.Seeds(t, *descriptions), uint64(0)
 	for seed := range seeds {
 		random := rand.New(rand.NewPCG(seed, 1))
 		l := ledger{

@@ -26,6 +26,7 @@ func formOf(t *testing.T, course, text string) (*Form, error) {
 }
 
 func TestDrawnSetsKeepTheForm(t *testing.T) {
+	testenv.Long(t)
 	for name, c := range map[string]struct {
 		course, text string
 		sets         int

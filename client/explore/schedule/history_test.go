@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"paxbank/client/input/testset"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )
 
@@ -27,7 +28,7 @@ func TestExtendedHistoriesAreValid(t *testing.T) {
 	for name, top := range map[string]*topology.Topology{
 		"3x3": topology.Default(), "1x3": shaped(t, 1, 3, 30), "2x5": shaped(t, 2, 5, 4), "4x1": shaped(t, 4, 1, 40),
 	} {
-		for number := range 150 {
+		for number := range testenv.Cases(t, 150) {
 			restarts := number%5 < 3
 			set := Extended(top, 1, number, restarts)
 			text := strings.Join(set.Commands, ";")

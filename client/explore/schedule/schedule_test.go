@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"paxbank/client/input/testset"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 	"paxbank/internal/trace"
 )
@@ -36,6 +37,7 @@ func TestPointsFollowTheMessages(t *testing.T) {
 }
 
 func TestSchedulesAreValidSeededAndComplete(t *testing.T) {
+	testenv.Long(t)
 	points := pointsOf("12 14 21 45 54 41 12 21 14 45 54 41")
 	g, same, other := NewGenerator(points, 1, true), NewGenerator(points, 1, true), NewGenerator(points, 2, true)
 	seen, differ := map[string]bool{}, false

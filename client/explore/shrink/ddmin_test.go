@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "paxbank/internal/testenv/seeded"
+	"paxbank/internal/testenv/seeded"
 )
 
 func numbers(n int) []int {
@@ -63,7 +63,7 @@ func TestMinimiseShort(t *testing.T) {
 // ddmin finds exactly the items that fail together. For a predicate that is not monotone
 // it returns a failing list from which no single item can be removed.
 func TestMinimiseIsOneMinimal(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seeded.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(1, 40).Draw(t, "n")
 		culprits := rapid.SliceOfNDistinct(rapid.IntRange(1, n), 1, n, rapid.ID).Draw(t, "culprits")
 		slices.Sort(culprits)

@@ -11,6 +11,7 @@ import (
 	"paxbank/client/input/plan"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/result"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )
 
@@ -27,6 +28,7 @@ func drawn(t *testing.T, number int) testset.Set {
 // A history fails if it has one of two groups of commands. So two cuts that each leave it failing may not do so
 // together. In every second history, a candidate that should fail passes now and then.
 func TestAHistoryKeepsWhatTheFailureNeeds(t *testing.T) {
+	testenv.Long(t)
 	for number := range 20 {
 		set, rng := drawn(t, number), rand.New(rand.NewPCG(1, uint64(number)))
 		free := slices.DeleteFunc(slices.Clone(set.Commands), func(c testset.Command) bool {

@@ -164,6 +164,7 @@ func TestWhichFailuresAreReducedInHaste(t *testing.T) {
 }
 
 func TestAShortMidflightSetIsNotShrunkByChance(t *testing.T) {
+	testenv.Long(t)
 	bank, p, flags := harnesstest.OnFakeBank(t, "1,\"(7, 8, 1)\"\n,\"Start(1, 2, 1)\"\n")
 	var spoiled atomic.Uint64 // the epoch of a transfer to item 8
 	var byChance atomic.Bool  // has happened

@@ -6,10 +6,12 @@ import (
 
 	"paxbank/client/explore/form"
 	"paxbank/client/input/plan"
+	"paxbank/internal/testenv"
 )
 
 // A bank that has passed a step is told to explore with sets like those of the step.
 func TestTheStepsCanBeCopied(t *testing.T) {
+	testenv.Long(t)
 	const shipped = "../../../testsets/"
 	paths, _ := filepath.Glob(shipped + "steps/*.csv")
 	for _, path := range append(paths, shipped+"course.csv") {

@@ -9,6 +9,7 @@ import (
 	"paxbank/client/input/testset"
 	"paxbank/client/input/traffic"
 	"paxbank/client/judge/result"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )
 
@@ -53,6 +54,7 @@ func between(set testset.Set, from, to int) (millis int64) {
 
 // The model bank fails if a leader dies exactly as long after one transfer as it did in the whole set.
 func TestAStreamIsCutFromItsFinding(t *testing.T) {
+	testenv.Long(t)
 	bank := topology.Default()
 	for seed := range uint64(2) {
 		_, rows := traffic.Set(bank, seed, 1, false)
@@ -76,6 +78,7 @@ func TestAStreamIsCutFromItsFinding(t *testing.T) {
 }
 
 func TestOnlyTrafficIsAStream(t *testing.T) {
+	testenv.Long(t)
 	for number := 1; number <= 40; number++ {
 		_, rows := traffic.Set(topology.Default(), 1, number, true)
 		if !isStream(new(withRows(t, rows...))) || isStream(new(drawn(t, number))) {
@@ -85,6 +88,7 @@ func TestOnlyTrafficIsAStream(t *testing.T) {
 }
 
 func TestAReadableStreamHasToFailThreeTimes(t *testing.T) {
+	testenv.Long(t)
 	_, rows := traffic.Set(topology.Default(), 1, 1, false)
 	seen := map[string]int{}
 	m := modelBanks{t: t, count: 1, fails: func(c testset.Set) bool {

@@ -13,7 +13,7 @@ import (
 	"paxbank/client/input/plan"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/oracle"
-	_ "paxbank/internal/testenv/seeded"
+	"paxbank/internal/testenv/seeded"
 	"paxbank/internal/topology"
 )
 
@@ -56,7 +56,7 @@ func drawPlan(t *rapid.T) *plan.Plan {
 // The expected results of a variant are those of the original set with renamed items,
 // and restore maps the results back to the original items.
 func TestDisguise(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seeded.Check(t, func(t *rapid.T) {
 		p := drawPlan(t)
 		d := New(p, true, rapid.Uint64().Draw(t, "seed"))
 		order := []int{}

@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"paxbank/client/judge/result"
-	_ "paxbank/internal/testenv/seeded"
+	"paxbank/internal/testenv/seeded"
 )
 
 // The values are those of the textbook formula as other programs compute it
@@ -42,7 +42,7 @@ func TestWilsonAgainstKnownValues(t *testing.T) {
 // interval of the failures is the mirror image, and both ends solve Wilson's
 // equation (p - p0)² = z² p0 (1 - p0) / n.
 func TestWilsonLaws(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seeded.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(1, 10_000).Draw(t, "trials")
 		k := rapid.IntRange(0, n).Draw(t, "successes")
 		p := float64(k) / float64(n)

@@ -20,6 +20,7 @@ import (
 	_ "paxbank/client/input/workbook/xlsx"
 
 	"paxbank/client/input/course"
+	"paxbank/internal/testenv"
 )
 
 // understood returns the canonical form of a test set with its expectations and warnings, or the error.
@@ -73,6 +74,7 @@ func xlsx(t *testing.T, sheets map[string][][]string) []byte {
 
 // A random test set is written with random columns, titles, comments, delimiter and format, and read back.
 func TestFormsMeanTheSame(t *testing.T) {
+	testenv.Long(t)
 	for seed := range uint64(120) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		columns := slices.Concat([]string{"Set"}, [][]string{{"Transactions"}, {"From", "receiver_id", "Amount"}}[r.IntN(2)],

@@ -24,6 +24,7 @@ func hasKind(set *Set, kinds ...testset.Kind) bool {
 }
 
 func TestTrafficFitsEveryBank(t *testing.T) {
+	testenv.Long(t)
 	courses := []string{"", "sbu-2025-1", "sbu-2024-3", "ucsb-271-2025", "{columns: [commands, set]}", "{topologies: {2: {clusters: 5}}}"}
 	for _, shape := range [][3]int{{1, 1, 2}, {1, 2, 9}, {2, 1, 2}, {2, 2, 50}, {3, 3, 3}, {5, 5, 1000}} {
 		courses = append(courses, fmt.Sprintf("{bank: {clusters: %d, nodes_per_cluster: %d, items: %d}}", shape[0], shape[1], shape[2]))

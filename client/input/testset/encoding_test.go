@@ -6,11 +6,13 @@ import (
 	"testing"
 
 	"paxbank/client/input/legacy"
+	"paxbank/internal/testenv"
 )
 
 // Wherever a file has a byte of a code page, it is refused, or it means what its UTF-8 form means. A message
 // names the byte or shows it.
 func TestCodePageIsNeverMisread(t *testing.T) {
+	testenv.Long(t)
 	readSets := func(data []byte) (meaning, messages string) {
 		f, err := Parse("f.csv", data)
 		if err != nil {

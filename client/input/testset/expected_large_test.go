@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )
 
@@ -47,6 +48,7 @@ func largeExpected(t testing.TB, n int) (*File, []Expectation, *topology.Topolog
 
 // Tens of thousands of rows are all checked, and the topology of a set is requested once.
 func TestCheckExpectedLarge(t *testing.T) {
+	testenv.Long(t)
 	file, expected, top := largeExpected(t, 20_000)
 	expected[len(expected)-1].TargetLine++
 	expected[len(expected)-2].Target = "(a1, a1, 1)"

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )
 
@@ -37,6 +38,7 @@ func results(t *testing.T, read func(string, []byte) (*File, error), data []byte
 
 // Skim leads to the same results as Parse.
 func TestSkim(t *testing.T) {
+	testenv.Long(t)
 	files := map[string]string{
 		"empty": "", "no text": "a\x00b", "orphans": "F(n1)\n1,(2)\n", "named": "1,(A),\n,\"(A, B, 2)\",\n2,(C),\n",
 		"other names": "1,F(S2),\"[S1, s2]\"\n,\"lf;F(1,2)\"\n",

@@ -9,12 +9,12 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "paxbank/internal/testenv/seeded"
+	"paxbank/internal/testenv/seeded"
 )
 
 // A file in any accepted dialect has the same meaning as the canonical form.
 func TestUntidyFilesMeanTheSame(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seeded.Check(t, func(t *rapid.T) {
 		want := drawFile(t)
 		testFormat(t, want)
 		u := &untidy{T: t}
@@ -32,7 +32,7 @@ func TestUntidyFilesMeanTheSame(t *testing.T) {
 
 // In any accepted dialect, an error has the position of the wrong text.
 func TestErrorsHaveTheRightPosition(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seeded.Check(t, func(t *rapid.T) {
 		f := drawFile(t)
 		last := &f.Sets[len(f.Sets)-1]
 		const slip = "7x7"

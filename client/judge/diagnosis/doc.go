@@ -30,7 +30,7 @@
 // Declare the mistake in mistakes.go. Write one file rule_NAME.go that has a function that finds it, and registers that
 // function with a rank. rule_missing_call.go is a short example. Then write the scenario testdata/NAME.txt, and let
 //
-//	go test ./client/judge/diagnosis -run Scenarios -update
+//	go test ./client/judge -run DiagnosisScenarios -update
 //
 // fill in its explanation.
 package diagnosis

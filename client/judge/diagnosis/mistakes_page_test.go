@@ -14,7 +14,7 @@ import (
 	"paxbank/internal/testenv"
 )
 
-var update = flag.Bool("update", false, "rewrite the names of mistakes in the docs, and the explanations of the scenarios")
+var update = flag.Bool("update", false, "rewrite the names of mistakes in the docs")
 
 // TestPageOfMistakes checks that the page on formats ends with each name of mistakes.go. With -update
 // it writes that list.

@@ -191,7 +191,7 @@ var noteID = regexp.MustCompile(`note[0-9]+x`)
 
 func TestUpdatingLosesNothing(t *testing.T) {
 	dir := t.TempDir()
-	for seed := range testenv.Seeds(uint64(1000)) {
+	for seed := range testenv.Seeds(t, uint64(1000)) {
 		a := &author{Rand: rand.New(rand.NewPCG(seed, 0)), sharesItems: seed%3 != 1, sharesCommands: seed%3 == 2}
 		sets := draft{a.set(), a.set(), a.set(), a.set()}[:1+a.IntN(4)]
 		f, listsAll := a.form(), a.IntN(2) == 0

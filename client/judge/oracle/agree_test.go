@@ -12,7 +12,8 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
-	_ "paxbank/internal/testenv/seeded"
+	"paxbank/internal/testenv"
+	"paxbank/internal/testenv/seeded"
 	"paxbank/internal/topology"
 )
 
@@ -129,7 +130,7 @@ func TestAgreesWithBruteForce(t *testing.T) {
 		opt, sharp := tc.opt, tc.most == defaultLimits()
 		t.Run(fmt.Sprintf("%s %s %d", opt.Order, opt.Semantics, tc.most.worlds), func(t *testing.T) {
 			certain, open := 0, 0
-			rapid.Check(t, func(t *rapid.T) {
+			seeded.Check(t, func(t *rapid.T) {
 				set, top := drawSet(t, opt)
 				opt.Open = nil
 				if rapid.IntRange(0, 4).Draw(t, "timed out") == 0 {
@@ -154,7 +155,8 @@ func TestAgreesWithBruteForce(t *testing.T) {
 				}
 				b.compareNodes(t, e, sharp)
 			})
-			if certain < 100 || opt.Order == setting.Free && open < 20 {
+			oneSided := certain < 100 || opt.Order == setting.Free && open < 20
+			if oneSided && !testenv.Quick(t) {
 				t.Errorf("one-sided: %d certain, %d open", certain, open)
 			}
 		})

@@ -9,6 +9,8 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
+	"paxbank/internal/testenv"
+	"paxbank/internal/testenv/seeded"
 	"paxbank/internal/topology"
 )
 
@@ -59,7 +61,7 @@ func TestOpenStart(t *testing.T) {
 	for _, opt := range []Options{{Order: setting.Conflict}, {Order: setting.Free}, {Order: setting.Conflict, Semantics: setting.Lenient, Kept: true}} {
 		t.Run(opt.Order+" "+opt.Semantics, func(t *testing.T) {
 			sure := 0
-			rapid.Check(t, func(t *rapid.T) {
+			seeded.Check(t, func(t *rapid.T) {
 				set, top := drawSet(t, opt)
 				opt.May = map[int64]Values{1: listed([]int64{0, 2, 5}), 4: span(1, 4), 5: one(3)}
 				open := expectWithin(set, top, opt, defaultLimits())
@@ -74,7 +76,7 @@ func TestOpenStart(t *testing.T) {
 					}
 				}
 			})
-			if sure < 50 {
+			if sure < testenv.Cases(t, 50) {
 				t.Errorf("only %d commands have one outcome: it allows everything", sure)
 			}
 		})
@@ -97,7 +99,7 @@ func TestAfter(t *testing.T) {
 	for _, opt := range []Options{{Order: setting.Conflict}, {Order: setting.Free}, {Order: setting.Conflict, Semantics: setting.Lenient}} {
 		t.Run(opt.Order+" "+opt.Semantics, func(t *testing.T) {
 			open := 0
-			rapid.Check(t, func(t *rapid.T) {
+			seeded.Check(t, func(t *rapid.T) {
 				first, top := drawSet(t, opt)
 				second, _ := drawSet(t, opt)
 				next := expectWithin(first, top, opt, defaultLimits()).After()

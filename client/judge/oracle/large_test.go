@@ -5,6 +5,7 @@ import (
 
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )
 
@@ -43,6 +44,7 @@ func largeSets(t testing.TB) []largeSet {
 // Every command of a large set has outcomes, and the balances match the certain
 // transfers.
 func TestLargeSets(t *testing.T) {
+	testenv.Long(t)
 	for _, tc := range largeSets(t) {
 		t.Run(tc.name, func(t *testing.T) {
 			e := expect(t, tc.set, topology.Default(), tc.opt)

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"paxbank/internal/testenv"
 )
 
 // traffic returns overlapping transfers within groups of four items, and the order in which a right bank has committed
@@ -55,7 +57,7 @@ func nodeWith(transfers []Transfer, applied []int, cluster int64) Node {
 func TestPartsGiveTheVerdictOfTheWhole(t *testing.T) {
 	rng := rand.New(rand.NewPCG(2, 2))
 	seen := map[Verdict]int{}
-	for range 3000 {
+	for range testenv.Cases(t, 3000) {
 		transfers, log := traffic(rng, 2+rng.IntN(9), 1+rng.IntN(3))
 		for i := range transfers {
 			transfers[i].Amount = 1 + rng.Int64N(2) // equal amounts leave several explanations
@@ -88,7 +90,7 @@ func TestPartsGiveTheVerdictOfTheWhole(t *testing.T) {
 			t.Fatalf("verdict %d, want %d for %+v\n%+v", got, want, transfers, nodes)
 		}
 	}
-	if seen[Possible] < 500 || seen[Impossible] < 500 {
+	if min(seen[Possible], seen[Impossible]) < testenv.Cases(t, 500) {
 		t.Errorf("verdicts: %v", seen)
 	}
 }

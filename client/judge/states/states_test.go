@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"paxbank/internal/testenv"
 )
 
 func changesBy(transfers []Transfer, order []int) map[int64]int64 {
@@ -69,6 +71,7 @@ func TestTheSearchAgreesWithAnEnumerationOfAllLogs(t *testing.T) {
 }
 
 func TestASearchThatReachesItsLimitSaysSo(t *testing.T) {
+	testenv.Long(t)
 	transfers := slices.Repeat([]Transfer{{From: 1, To: 2, Amount: 2, Fate: Open, Settled: Never}}, 60)
 	odd := Node{Changes: map[int64]int64{1: -61, 2: 61}, AtMost: len(transfers)}
 	if got := Explain(MaxSteps, transfers, []Node{odd}).Verdict; got != Unknown {

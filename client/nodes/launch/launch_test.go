@@ -560,7 +560,7 @@ func TestMemory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	server := filepath.Join(filepath.Dir(self), "server")
+	server := filepath.Join(filepath.Dir(self), "paxbank-server")
 	if err := os.Symlink("/bin/sh", server); err != nil {
 		testenv.Unsupported(t, err)
 	}

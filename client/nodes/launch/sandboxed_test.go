@@ -67,6 +67,7 @@ func eachConfiguration(t *testing.T, test func(t *testing.T, policy *sandbox.Pol
 
 // A killed node is restarted at the same address, with its data.
 func TestSandboxedKillAndRestart(t *testing.T) {
+	testenv.System(t)
 	eachConfiguration(t, func(t *testing.T, policy *sandbox.Policy, listen string) {
 		f, cfg, err := startIn(t, "serve", policy, listen)
 		if err != nil {
@@ -158,6 +159,7 @@ func TestSandboxedSignals(t *testing.T) {
 }
 
 func TestSandboxedNodeThatExits(t *testing.T) {
+	testenv.System(t)
 	_, _, err := startIn(t, "exit", &sandbox.Policy{Mode: sandbox.Auto}, ListenTCP)
 	if err == nil {
 		t.Fatal("no error")

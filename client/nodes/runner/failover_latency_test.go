@@ -185,7 +185,7 @@ func TestKnownTimesComeBack(t *testing.T) {
 		"the majority returns": `2,"F(n1); F(n2); R(n1); ` + transfers + `",`,
 		"kept, and not listed": `2,"` + transfers + `","[n1, n2, n4, n5, n6]"`,
 	}
-	for seed := range testenv.Seeds(uint64(10)) {
+	for seed := range testenv.Seeds(t, uint64(10)) {
 		for story, row := range stories {
 			for mode := range 4 {
 				rng := rand.New(rand.NewPCG(seed, uint64(mode+len(row))))
@@ -244,6 +244,7 @@ func (b *timedBank) checkFigures(t *testing.T, sets []record.Set) {
 }
 
 func TestAMidflightSetTimesTheWaitsThatItDoesNotAskFor(t *testing.T) {
+	testenv.Long(t)
 	for row, want := range map[string]time.Duration{
 		`1,"F(c1.leader); (1, 2, 1); Wait(1ms)",`: 2 * time.Second,
 		`1,"F(c1.leader); Wait(3s); (1, 2, 1)",`:  0,
@@ -260,6 +261,7 @@ func TestAMidflightSetTimesTheWaitsThatItDoesNotAskFor(t *testing.T) {
 }
 
 func TestEveryLossOfALeaderIsTimed(t *testing.T) {
+	testenv.Long(t)
 	const election, tolerance = 2 * time.Second, 110 * time.Millisecond
 	for name, c := range map[string]struct {
 		rows    string
@@ -287,6 +289,7 @@ func TestEveryLossOfALeaderIsTimed(t *testing.T) {
 }
 
 func TestOurOwnWaitingIsNoFailover(t *testing.T) {
+	testenv.Long(t)
 	const election, tolerance = 2 * time.Second, 160 * time.Millisecond
 	for rows, rules := range map[string][]bool{
 		"Restart(c1.leader)":               {false, true},
@@ -312,6 +315,7 @@ func TestOurOwnWaitingIsNoFailover(t *testing.T) {
 }
 
 func TestTheStrictRulesStartNoElectionThatTheSetWouldNot(t *testing.T) {
+	testenv.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		b := &timedBank{service: time.Millisecond, election: time.Second, onRequest: true}
 		sets := b.run(t, Options{}, `1,"(1, 2, 1); Kill(c1.leader); Wait(3s); (51, 52, 1)",`)

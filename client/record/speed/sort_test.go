@@ -6,11 +6,11 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "paxbank/internal/testenv/seeded"
+	"paxbank/internal/testenv/seeded"
 )
 
 func TestSortTimesAgreesWithTheStandardSort(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seeded.Check(t, func(t *rapid.T) {
 		times := rapid.SliceOf(rapid.Int64()).Draw(t, "times")
 		want := slices.Sorted(slices.Values(times))
 

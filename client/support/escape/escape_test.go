@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "paxbank/internal/testenv/seeded"
+	"paxbank/internal/testenv/seeded"
 )
 
 func TestText(t *testing.T) {
@@ -31,7 +31,7 @@ func TestText(t *testing.T) {
 }
 
 func TestEscapedIsPrintable(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seeded.Check(t, func(t *rapid.T) {
 		text := string(rapid.SliceOf(rapid.Byte()).Draw(t, "text"))
 		for _, r := range Text(text) {
 			if r != '\n' && r != '\t' && !unicode.IsPrint(r) {

@@ -175,6 +175,7 @@ func TestSystem(t *testing.T) {
 }
 
 func TestCanariesAreNotRead(t *testing.T) {
+	testenv.System(t)
 	contained(t)
 	t.Setenv("SECRET", canary)
 	s := newScene(t, Auto)

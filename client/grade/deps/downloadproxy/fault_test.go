@@ -428,6 +428,7 @@ func (c *class) storeUnchecked(path, content string) {
 }
 
 func TestUncheckedStoresMendThemselves(t *testing.T) {
+	testenv.Long(t)
 	for _, s := range samples(t) {
 		for _, owner := range []string{"ann", "bob"} {
 			c := newClass(t, s.protocol)

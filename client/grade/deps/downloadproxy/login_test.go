@@ -12,7 +12,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "paxbank/internal/testenv/seeded"
+	"paxbank/internal/testenv/seeded"
 )
 
 // spell escapes each character of a text in one of the ways of URLs, HTML and JSON.
@@ -29,7 +29,7 @@ func spell(t *rapid.T, text string) (spelled string) {
 }
 
 func TestLoginsAreRemovedInAnySpelling(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seeded.Check(t, func(t *rapid.T) {
 		password := rapid.StringMatching(`P[a-c!@/#&%+" é\\]{5,9}9`).Draw(t, "password")
 		known := secretsOf([]Source{{Authorization: Basic("staff", password)}})
 		index := `<a href="https://staff:` + spell(t, password) + `@m.test/@a/b?key=` + spell(t, password) + `">`

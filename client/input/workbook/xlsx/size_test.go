@@ -8,9 +8,11 @@ import (
 	"github.com/xuri/excelize/v2"
 
 	"paxbank/client/input/workbook"
+	"paxbank/internal/testenv"
 )
 
 func TestARepeatedTextIsRefusedBeforeItIsUnfolded(t *testing.T) {
+	testenv.Long(t)
 	f, text := excelize.NewFile(), strings.Repeat("(1, 2, 1);", 3000)
 	for column := range 3000 { // one row, since the library reads a row at once
 		at, _ := excelize.CoordinatesToCellName(column+1, 1)

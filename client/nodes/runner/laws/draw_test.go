@@ -89,9 +89,12 @@ func round(number uint64) (trials []*trial) {
 	return trials
 }
 
-// trials returns those of all rounds.
-func trials() (all []*trial) {
-	for number := range max(*lawSeeds, testenv.Seeds[uint64](4)) {
+// trials returns those of all rounds, or a single one in the quick suite.
+func trials(t *testing.T) (all []*trial) {
+	if testenv.Quick(t) && *lawSeeds == 0 {
+		return []*trial{draw(1)}
+	}
+	for number := range max(*lawSeeds, testenv.Seeds[uint64](t, 4)) {
 		all = append(all, round(number)...)
 	}
 	return all

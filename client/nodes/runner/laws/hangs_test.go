@@ -124,6 +124,7 @@ func TestACallThatHangsIsShown(t *testing.T) {
 }
 
 func TestAnInterruptJustAfterAStallKeepsItsFacts(t *testing.T) {
+	testenv.Long(t)
 	x := &trial{sets: oneSet("(1, 2, 1)", "F(c1.leader)", "Wait(20s)"), pace: pace{election: 8 * time.Second}}
 	for at, wantsFacts := range map[time.Duration]bool{10 * time.Second: true, 20 * time.Second: false} {
 		set, shown := x.watch(t, at)
@@ -134,6 +135,7 @@ func TestAnInterruptJustAfterAStallKeepsItsFacts(t *testing.T) {
 }
 
 func TestALeaderThatComesLateGetsTimeForItsFirstCommand(t *testing.T) {
+	testenv.Long(t)
 	x := &trial{sets: oneSet("F(c1.leader)", "(1, 2, 1)"), pace: pace{election: 40 * time.Second, queue: 9 * time.Second}}
 	set, _ := x.watch(t, 0)
 	if verdict := judge.Judge(&set, nil); verdict.Verdict == result.Fail || set.Calls[0].Outcome != outcome.Committed {
@@ -142,6 +144,7 @@ func TestALeaderThatComesLateGetsTimeForItsFirstCommand(t *testing.T) {
 }
 
 func TestTheLastTryOfARefusedCommandGetsItsAnswer(t *testing.T) {
+	testenv.Long(t)
 	for queue := 2 * time.Second; queue < 4*time.Second; queue += 400 * time.Millisecond {
 		x := leaksALock("(1, 13, 1)", "(13, 14, 1)")
 		x.habits.locking.abortsAtLock = true

@@ -22,7 +22,7 @@ import (
 
 // The laws share their runs, which take nearly all the time.
 func TestLaws(t *testing.T) {
-	for _, x := range trials() {
+	for _, x := range trials(t) {
 		t.Run(fmt.Sprint("seed ", x.seed), func(t *testing.T) {
 			records := x.run(t)
 			aRightBankNeverFails(t, x, records)
@@ -32,7 +32,7 @@ func TestLaws(t *testing.T) {
 			if x.kept && x.rules == setting.Lenient && !x.slow {
 				aMistakeCostsOnlyItsSet(t, *x, records[1].Set.Number)
 			}
-			if x.slow && !testenv.Quick() {
+			if x.slow && !testenv.Quick(t) {
 				for _, x.deadline = range []time.Duration{time.Second, 20 * time.Second} {
 					aRightBankNeverFails(t, x, x.run(t))
 				}
@@ -96,6 +96,7 @@ func aMistakeCostsOnlyItsSet(t *testing.T, x trial, from int) {
 
 // The draws find each of these only in some rounds.
 func TestWhereTwoFeaturesMeet(t *testing.T) {
+	testenv.Long(t)
 	live := func(ids ...string) []string { return append(ids, "n4", "n5", "n6") }
 	oneWay := oneSet("F(c1.follower2)", "P(c1.follower1 > c1.leader)", "(1, 2, 3)")
 	for name, x := range map[string]*trial{
@@ -122,7 +123,7 @@ func TestWhereTwoFeaturesMeet(t *testing.T) {
 // is left of that queue.
 func TestABankThatWorksOffItsQueueIsNotStuck(t *testing.T) {
 	testenv.Long(t)
-	for seed := range max(*lawSeeds, testenv.Seeds[uint64](2)) {
+	for seed := range max(*lawSeeds, testenv.Seeds[uint64](t, 2)) {
 		x := overload(seed)
 		x.kept = seed%2 == 1
 		for _, set := range x.run(t) {
@@ -166,6 +167,7 @@ func TestAWaitThatReachesItsUpperLimitLeavesTheSetUnknown(t *testing.T) {
 }
 
 func TestABankIsNotIdleWhileAMessageMayBeUnderWay(t *testing.T) {
+	testenv.Long(t)
 	for late, want := range map[time.Duration]result.Verdict{0: result.Pass, 9 * time.Second: result.Fail} {
 		x := trial{sets: oneSet("(1, 4, 1)"), pace: pace{lateLock: late}, latency: 10 * time.Second}
 		if v := x.judged(t); v.Verdict != want {

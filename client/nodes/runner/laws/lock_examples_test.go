@@ -12,6 +12,7 @@ import (
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
+	"paxbank/internal/testenv"
 )
 
 // withLocks returns a trial under the lenient rules. In each set, c2 has a majority only while n5 is live.
@@ -28,6 +29,7 @@ func withLocks(bank locking, sets ...[]string) *trial {
 }
 
 func TestVerdictsOnLocksAndAborts(t *testing.T) {
+	testenv.Long(t)
 	blocked := []string{"F(n5)", "(1, 13, 4)"}
 	then := func(commands ...string) []string { return slices.Concat(blocked, commands) }
 	answersLate := locking{unlocksAfterAck: true, answersAfterAck: true}
@@ -118,6 +120,7 @@ func TestTheCheckOfALockLeavesNoTrace(t *testing.T) {
 
 // A bank may lock only the sender of a transfer within a cluster. It then takes the loan, and cannot give it back.
 func TestALoanThatIsNotRepaidMakesNoBalanceWrong(t *testing.T) {
+	testenv.Long(t)
 	bank := locking{mistake: keepsLockAfterAbort, readsSkipLocks: true, abortsAtLock: true, locksOnlySender: true}
 	x := withLocks(bank, []string{"F(n5)", "(1, 13, 4)", "R(n5)", "F(n3)", "(1)"}, []string{"(2, 14, 1)", "(1)"})
 	records := x.run(t)
@@ -136,6 +139,7 @@ func TestALoanThatIsNotRepaidMakesNoBalanceWrong(t *testing.T) {
 }
 
 func TestALockThatStaysCostsAllPointsWithOrWithoutCounts(t *testing.T) {
+	testenv.Long(t)
 	for _, counts := range []bool{false, true} {
 		bank := locking{mistake: keepsLockAfterAbort, readsSkipLocks: true, offers: optional{counts: counts}}
 		x := withLocks(bank, []string{"F(n5)", "(1, 13, 4)", "R(n5)"})

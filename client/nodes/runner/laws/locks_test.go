@@ -30,7 +30,7 @@ const (
 )
 
 func TestEqualBanksGetEqualVerdicts(t *testing.T) {
-	for seed := range max(*lockSeeds, testenv.Seeds[uint64](60)) {
+	for seed := range max(*lockSeeds, testenv.Seeds[uint64](t, 60)) {
 		seed += *firstLockSeed
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			x, d := drawWithLocks(seed)

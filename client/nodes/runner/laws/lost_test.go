@@ -101,7 +101,8 @@ func asIfHeld(records []record.Set) []record.Set {
 
 // A fault can excuse silence or lag. It never excuses a lost commit, which costs its own set and no later one.
 func TestNoFaultExcusesALostCommit(t *testing.T) {
-	rounds := max(*lawSeeds, testenv.Seeds[uint64](2))
+	testenv.Long(t)
+	rounds := max(*lawSeeds, testenv.Seeds[uint64](t, 2))
 	for i, text := range situations {
 		for round := range rounds {
 			t.Run(fmt.Sprint(text, " round ", round), func(t *testing.T) {

@@ -230,7 +230,7 @@ func (x *replay) fullTranscript(t *testing.T) string {
 }
 
 func TestTranscriptsRepeatExactly(t *testing.T) {
-	for seed := range max(*lawSeeds, testenv.Seeds[uint64](8)) {
+	for seed := range max(*lawSeeds, testenv.Seeds[uint64](t, 8)) {
 		first := drawReplay(seed).fullTranscript(t)
 		second := drawReplay(seed).fullTranscript(t)
 		if first != second {

@@ -14,12 +14,14 @@ import (
 	"paxbank/client/input/setting"
 	"paxbank/client/judge"
 	"paxbank/client/record"
+	"paxbank/internal/testenv"
 )
 
 // A scenario is a set with one command in each line, and what the runner does with it. The bank has the clusters c1 (n1
 // to n3, items 1 to 3) and c2 (n4 to n6, items 4 to 6), and every item begins with 10. The arguments of "run" are in
 // scenarioOf. After a change, write the scenarios again with -rewrite, and read the difference.
 func TestScenarios(t *testing.T) {
+	testenv.Long(t)
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			x := scenarioOf(t, d)

@@ -1,4 +1,0 @@
-package diagnosis
-
-// Update is the flag -update, which the tests of both packages share.
-var Update = update

@@ -1,4 +1,0 @@
-package judge
-
-// CombineGaps is for the tests.
-var CombineGaps = combineGaps

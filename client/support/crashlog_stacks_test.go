@@ -1,0 +1,120 @@
+package support_test
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+
+	"paxbank/client/support/crashlog"
+)
+
+const (
+	goLock = `internal/sync.(*Mutex).lockSlow(0x1)
+	internal/sync/mutex.go:149 +0x15d fp=0x1 sp=0x2 pc=0x3
+sync.(*Mutex).Lock(...)
+	sync/mutex.go:46
+main.(*node).Status(0x1, {0x0?, 0x0?}, 0x0?)
+	bank/node.go:88 +0x4f
+`
+	goServer = `bank/proto/paxbank/v1._Control_Status_Handler({0x1, 0x2})
+	bank/proto/paxbank/v1/control_grpc.pb.go:250 +0x1a6
+google.golang.org/grpc.(*Server).serveStreams.func2.1()
+	google.golang.org/grpc@v1.80.0/server.go:1035 +0x7f
+created by main.serve in goroutine 9
+	bank/main.go:46 +0x11d
+
+`
+)
+
+var dumps = map[string]struct {
+	dump string
+	want []crashlog.Stack
+}{
+	"Go": {"SIGQUIT: quit\n\ngoroutine 1 gp=0x1 m=nil [IO wait]:\nmain.main()\n\tbank/main.go:44 +0x1\n\n" +
+		strings.Repeat("goroutine 7 gp=0x1 m=nil [sync.Mutex.Lock, 2 minutes]:\n"+goLock+goServer, 15) +
+		"goroutine 8 gp=0x1 m=nil [sync.Mutex.Lock]:\n" + goLock + "bank/paxos.(*Log[...]).lead(0x1)\n\tbank/paxos/log.go:140 +0x1\n" + goServer,
+		[]crashlog.Stack{
+			{1, "waiting for a lock", []string{"node.go:88 node.Status", "log.go:140 Log.lead"}},
+			{15, "waiting for a lock", []string{"node.go:88 node.Status"}},
+		}},
+	"Java": {`"main" #3 [7] prio=5 os_prio=0 in Object.wait()  [0x1]
+   java.lang.Thread.State: WAITING (on object monitor)
+	at java.lang.Object.wait0(java.base@25/Native Method)
+	at bank.Main.main(Main.java:36)
+
+"executor-0" #20 [8] daemon prio=5 waiting for monitor entry  [0x1]
+   java.lang.Thread.State: BLOCKED (on object monitor)
+	at bank.Node.answer(Node.java:250)
+	- waiting to lock <0x1> (a bank.Node)
+	at bank.Node$Control.status(Node.java:120)
+	at paxbank.v1.ControlGrpc$MethodHandlers.invoke(ControlGrpc.java:600)
+
+"executor-1" #21 [9] daemon prio=5 waiting for monitor entry  [0x1]
+   java.lang.Thread.State: BLOCKED (on object monitor)
+	at bank.Node$Clients.lambda$read$0(Node.java:190)
+	at bank.Node$Clients$$Lambda/0x1.get(Unknown Source)
+	at java.lang.Thread.run(java.base@25/Thread.java:1474)
+
+Found one Java-level deadlock:
+=============================
+"executor-1":
+  waiting to lock monitor 0x1 (object 0x2, a java.lang.Object),
+
+Java stack information for the threads listed above:
+===================================================
+"executor-1":
+	at bank.Node$Clients.lambda$read$0(Node.java:190)
+`, []crashlog.Stack{
+		{1, "deadlocked", []string{"Node.java:190 Node.Clients.read"}},
+		{1, "waiting for a lock", []string{"Node.java:250 Node.answer", "Node.java:120 Node.Control.status"}},
+	}},
+	"Python": {`Fatal Python error: Aborted
+
+Thread 0x01 [worker] (most recent call first):
+  File "/usr/lib/python3.15/threading.py", line 369 in wait
+  File "/b/node.py", line 30 in vote
+  File "/b/.venv/lib/python3.15/site-packages/grpc/_server.py", line 1 in _call
+
+Current thread 0x02 (most recent call first):
+  File "/b/main.py", line 47 in main
+  File "/b/main.py", line 53 in <module>
+
+Task (most recent call first):
+  File "/usr/lib/python3.15/asyncio/locks.py", line 113 in Lock.acquire
+  File "/b/node.py", line 103 in Node._lead
+  File "/b/node.py", line 96 in Node.Submit
+`, []crashlog.Stack{
+		{1, "waiting for a lock", []string{"node.py:103 Node._lead", "node.py:96 Node.Submit"}},
+		{1, "waiting", []string{"node.py:30 vote"}},
+	}},
+	"Node.js": {"KEYBOARD_INTERRUPT: Script execution was interrupted by `SIGINT`\n    at #lead (file:///b/node.js:9:18)\n    at listOnTimeout (node:internal/timers:685:17)\n",
+		[]crashlog.Stack{{1, "running", []string{"node.js:9 #lead"}}}},
+	"no dump": {"locked 7001\n\tat noon\n", nil},
+}
+
+func TestStacks(t *testing.T) {
+	for name, c := range dumps {
+		if got := crashlog.Stacks(c.dump); !reflect.DeepEqual(got, c.want) {
+			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
+		}
+	}
+}
+
+func FuzzStacks(f *testing.F) {
+	for _, c := range dumps {
+		f.Add(c.dump)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		for _, s := range crashlog.Stacks(text) {
+			if s.Count < 1 || len(s.Frames) == 0 {
+				t.Errorf("%+v", s)
+			}
+		}
+		for line := range crashlog.Complaints(text) {
+			crashlog.TraceAt(text, line)
+		}
+		if last := crashlog.LastLines(text, 2); len(last) > 2 {
+			t.Errorf("%q", last)
+		}
+	})
+}
