@@ -1,7 +1,7 @@
 # make            build bin/paxbank and bin/paxbank-server
 # make install    install paxbank and paxbank-server; PREFIX=~/.local, DESTDIR=
-# make test       the quick suite, go test ./...; TESTFLAGS=-count=1 without the cache, TESTFLAGS=-race
-# make test-all   also the long tests, with the race detector where goroutines share memory (TIMEOUT=15m for a package)
+# make test       the quick suite; TESTFLAGS=-count=1 without the cache, TESTFLAGS=-race
+# make test-all   all tests, and then the race detector where goroutines share memory; ONLY=long or race, TIMEOUT=15m
 # make race       all tests afresh, every package with the race detector
 # make sim        the simulator: SEEDS=n FIRST=n FOR=10m, or SEED=n V=1 to repeat one; SHAPE=3x3 FAULTS=rift,crash
 # make sim-grade  the simulator of grading: SEEDS=n FIRST=n, or SEED=n to repeat one
@@ -9,6 +9,7 @@
 # make mutants    planted bugs, each hunted by the simulator: FIRST=n, SEEDS=n at most, MUTANTS='undo|fence'
 # make outside    planted bugs in real nodes, hunted by paxbank: MUTANTS='undo|fence', FOR=5m of explore
 # make lint       gofmt, vet, staticcheck, buf lint, actionlint, generated code up to date (needs npm)
+# make lint-examples  vet and staticcheck for the example banks that are modules of their own
 # make audit      known vulnerabilities in what the programs use (needs the network)
 # make notice     write NOTICE, the licences of what the programs contain
 # make e2e        ./run.sh on every test set, both kinds of fault, two runs at once
@@ -54,13 +55,14 @@ VERSION   ?=
 SANDBOX    =
 # Neither may one leave out tests.
 AFTER_QUICK =
+ONLY        =
 
 setting = $(shell GO='$(GO)'; . internal/tools/env.sh; echo "$$$(1)")
 export GOFLAGS := $(call setting,GOFLAGS)
 export CGO_ENABLED := $(if $(filter -race,$(TESTFLAGS)),1,$(call setting,CGO_ENABLED))
 
 .DEFAULT_GOAL := build
-.PHONY: build install test test-all race sim sim-grade sim-consoles mutants outside fuzz bench bench-once peers profile release gradescope lint deadcode audit notice proto proto-check viewer viewer-check site e2e clean help
+.PHONY: build install test test-all race sim sim-grade sim-consoles mutants outside fuzz bench bench-once peers profile release gradescope lint lint-examples deadcode audit notice proto proto-check viewer viewer-check site e2e clean help
 
 build:
 	@GO='$(GO)' bash internal/tools/build.sh
@@ -80,16 +82,22 @@ test test-all: export GOGC ?= 400
 GO_TEST_FLAGS = -vet=off -timeout $(TIMEOUT)
 LONG = -tags=pebblegozstd,long
 # Many tests wait, so Go's default of one for each processor would leave a small machine idle.
-AT_ONCE = $(if $(filter-out 1 2 3,$(shell getconf _NPROCESSORS_ONLN 2>/dev/null)),,-p 4 -parallel 4)
+SMALL_MACHINE = $(filter 1 2 3,$(shell getconf _NPROCESSORS_ONLN 2>/dev/null))
+AT_ONCE = $(if $(SMALL_MACHINE),-p 4 -parallel 4)
+# Four programs keep such a machine busy. A second thread in each would only spin, which costs a tenth.
+ONE_THREAD = $(if $(SMALL_MACHINE),GOMAXPROCS=1)
+
+# The tests of whole programs are all long, and linking them only to skip them would take time.
+QUICK = $$($(GO) list -e -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./... | grep -v /client/e2e/)
 
 test:
-	@{ $(GO) test $(GO_TEST_FLAGS) $(AT_ONCE) $(TESTFLAGS) ./...; echo "go test ended with $$?"; } | bash internal/testenv/summary.sh
+	@{ $(ONE_THREAD) $(GO) test $(GO_TEST_FLAGS) $(AT_ONCE) $(TESTFLAGS) $(QUICK); echo "go test ended with $$?"; } | bash internal/testenv/summary.sh
 
-# With STRICT=1 a skip is a failure, unless package testenv allows it. AFTER_QUICK=1 leaves out the packages that
-# make test runs whole.
+# With STRICT=1 a skip is a failure, unless package testenv allows it. AFTER_QUICK=FILE, the output of
+# make test TESTFLAGS=-v, leaves out the tests that have passed whole there.
 test-all:
 	@mkdir -p bin
-	@$(GO) run ./internal/testenv/suite $(if $(STRICT),-strict) $(if $(AFTER_QUICK),-after-quick) -- \
+	@$(GO) run ./internal/testenv/suite $(if $(STRICT),-strict) -only '$(ONLY)' -after-quick '$(AFTER_QUICK)' -- \
 		$(LONG) $(GO_TEST_FLAGS) $(TESTFLAGS)
 
 # client/e2e/flood measures memory, which the race detector multiplies.
@@ -160,14 +168,17 @@ lint: proto-check viewer-check deadcode
 	$(GO) mod tidy -diff
 	$(GO) vet ./...
 	$(GO) vet -C examples/starter-go ./...
-	staticcheck=$$($(TOOL) -n staticcheck) && for module in examples/raft-bank examples/peers/*/; do \
-		(cd "$$module" && $(GO) vet ./... && "$$staticcheck" ./...) || exit; \
-	done
 	$(TOOL) staticcheck ./...
 	$(GO) vet -C internal/tools ./crossvet
 	cd internal/tools && $(GO) tool staticcheck ./crossvet
 	$(BUF) lint
 	$(TOOL) actionlint
+
+# Apart from lint, because each of them brings a library for consensus that has to be compiled and analysed.
+lint-examples:
+	staticcheck=$$($(TOOL) -n staticcheck) && for module in examples/raft-bank examples/peers/*/; do \
+		(cd "$$module" && $(GO) vet ./... && "$$staticcheck" ./...) || exit; \
+	done
 
 # Functions that no program needs to reach: helpers of tests, what only the page's WebAssembly calls, and the
 # exported names of adapter, which other modules use. A function for one system belongs in a file for that system.
@@ -234,7 +245,7 @@ e2e:
 	.ci/e2e
 
 BUILT = paxbank paxbank-server peer-hashicorp-raft peer-dragonboat peer-table gradescope.zip release site \
-	test-all.json test-container.json .build.*
+	test-all.json test-container.json test-quick.log .build.*
 clean:
 	rm -rf $(addprefix bin/,$(BUILT))
 	@rmdir bin 2>/dev/null || true

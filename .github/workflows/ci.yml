@@ -1,4 +1,4 @@
-# Runs each step of .ci/run as a job. The steps and what they need are only in that script.
+# Runs each step of `.ci/run all` as a job. The steps and what they need are only in that script.
 # The compilers are those of the Dockerfile.
 # Two more jobs run on real Windows and macOS what its steps wine and macos imitate.
 name: CI
@@ -46,7 +46,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0 # the tests build earlier releases
+          fetch-depth: 0 # the tests build the last release
           persist-credentials: false
       - name: Build the image with the compilers
         run: docker build --target compilers --tag compilers .

@@ -37,7 +37,7 @@ type variant struct {
 	kind, name    string // right, bug or variation; and its name
 	testset, sets string // file in the repository, and sets to run
 	exit          int
-	when          string // usual: always; ci: also with INTEROP=ci; "": only with INTEROP=all
+	when          string // usual: without INTEROP; ci: with INTEROP=ci; "": only with INTEROP=all
 	fault         string // "" is the client's default; the last column, which most rows leave out
 	first, words  string // kinds that the first failed check may have, separated by |; text in a message
 	cause         string // names that the first cause of every failed set may have, separated by |
@@ -117,12 +117,24 @@ func TestVariants(t *testing.T) {
 			if mode == "none" {
 				testenv.Optional(t, "not with INTEROP=none")
 			}
-			if v.when != "usual" && v.when != cmp.Or(mode, "usual") && mode != "all" && !inRotation(i, os.Getenv("INTEROP_ROTATE")) {
-				testenv.Optional(t, "only with INTEROP=all")
+			if !v.isWanted(mode, inRotation(i, os.Getenv("INTEROP_ROTATE"))) {
+				testenv.Optional(t, "with INTEROP=all")
 			}
 			t.Parallel()
 			v.test(t, root, client, machine)
 		})
+	}
+}
+
+// isWanted reports whether a row runs with a value of INTEROP. With ci, the usual rows have run in an earlier step.
+func (v *variant) isWanted(mode string, inRotation bool) bool {
+	switch mode {
+	case "all":
+		return true
+	case "ci":
+		return v.when != "usual" && (v.when == "ci" || inRotation)
+	default:
+		return v.when == "usual"
 	}
 }
 

@@ -1,7 +1,7 @@
 // Command suite is `make test-all`. It gives gotestsum the packages in batches, since some get the race detector and
 // others need an idle machine. It ends with what was skipped, and what to install for that.
 //
-//	go run ./internal/testenv/suite [-strict] [-after-quick] [-events FILE] -- [flags of go test]
+//	go run ./internal/testenv/suite [-strict] [-only long|race] [-after-quick FILE] [-events FILE] -- [flags of go test]
 package main
 
 import (
@@ -28,7 +28,8 @@ func goCommand(args ...string) *exec.Cmd {
 
 var (
 	strict     = flag.Bool("strict", false, "fail on every skip that package testenv does not allow")
-	afterQuick = flag.Bool("after-quick", false, "the quick suite has passed: leave out the packages that it runs whole")
+	only       = flag.String("only", "", "long: no tests with the race detector; race: only those")
+	afterQuick = flag.String("after-quick", "", "the output of make test TESTFLAGS=-v: leave out the tests that it has passed whole")
 	eventsFile = flag.String("events", "bin/test-all.json", "write the output of go test -json to this file")
 )
 
@@ -42,24 +43,52 @@ func main() {
 
 func hasRaceDetector() bool { return goCommand("build", "-race", "runtime/race").Run() == nil }
 
-func run(flags []string) error {
+// longBatches plans the tests without the race detector.
+func longBatches() ([]batch, error) {
 	pkgs, err := listPackages()
+	if err != nil {
+		return nil, err
+	}
+	var quickRun []byte
+	if *afterQuick != "" {
+		quickRun, err = os.ReadFile(*afterQuick)
+	}
+	return planLong(pkgs, readQuickRun(string(quickRun))), err
+}
+
+// chosenBatches returns the batches that the flags ask for, in their order.
+func chosenBatches() ([]batch, error) {
+	switch *only {
+	case "long":
+		return longBatches()
+	case "race":
+		return planRace(), nil
+	case "":
+		long, err := longBatches()
+		if !hasRaceDetector() {
+			fmt.Println("The race detector is not used: it needs a C compiler (apt-get install gcc).")
+			return long, err
+		}
+		return append(long, planRace()...), err
+	default:
+		return nil, fmt.Errorf("-only takes long or race, not %q", *only)
+	}
+}
+
+func run(flags []string) error {
+	batches, err := chosenBatches()
 	if err != nil {
 		return err
 	}
-	race := hasRaceDetector()
 	var events []byte
 	var failures []error
-	for _, b := range plan(pkgs, race, *afterQuick) {
+	for _, b := range batches {
 		more, err := goTest(b, flags)
 		events = append(events, more...)
 		failures = append(failures, err)
 	}
 	failures = append(failures, os.WriteFile(*eventsFile, events, 0o644))
 
-	if !race {
-		fmt.Println("The race detector was not used: it needs a C compiler (apt-get install gcc).")
-	}
 	skipped := readSkips(events)
 	skipped.print(os.Stdout)
 	if tests := skipped.unplanned(); *strict && tests != nil {

@@ -10,17 +10,11 @@ import (
 
 // pkg is a package with tests.
 type pkg struct {
-	name string // below the module
-	// concurrent: its code or its tests start goroutines, or share memory with some.
-	concurrent bool
-	// beyondQuick: its tests may do more on request, or on a machine with a sandbox.
-	beyondQuick bool
+	name  string // below the module
+	tests []string
 }
 
-var (
-	concurrency = regexp.MustCompile(`(?m)^\s*go [\w.]+\(|"sync(/atomic)?"|/x/sync/|\.AfterFunc\(`)
-	environment = regexp.MustCompile(`"os/exec"|"paxbank/client/(support/sandbox|nodes/launch|harness)"|/internal/(testenv|viewer/browser)"`)
-)
+var declaration = regexp.MustCompile(`(?m)^func ((?:Test|Fuzz|Example)\w*)\(`)
 
 func listPackages() (pkgs []pkg, err error) {
 	list := goCommand("list", "-f", "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}", "./...")
@@ -30,22 +24,29 @@ func listPackages() (pkgs []pkg, err error) {
 		return nil, fmt.Errorf("go list: %w", err)
 	}
 	for path := range strings.FieldsSeq(string(listed)) {
-		p := pkg{name: shortName(path)}
-		files, _ := filepath.Glob(filepath.Join(p.name, "*.go")) // an import path has no sign of a pattern
-		for _, file := range files {
-			source, err := os.ReadFile(file)
-			if err != nil {
-				return nil, err
-			}
-			p.note(source)
+		name := shortName(path)
+		tests, err := testsIn(name)
+		if err != nil {
+			return nil, err
 		}
-		pkgs = append(pkgs, p)
+		pkgs = append(pkgs, pkg{name, tests})
 	}
 	return pkgs, nil
 }
 
-// note adds what one of the package's files shows.
-func (p *pkg) note(source []byte) {
-	p.concurrent = p.concurrent || concurrency.Match(source)
-	p.beyondQuick = p.beyondQuick || environment.Match(source)
+// testsIn returns the tests that the files of a directory declare, for any system.
+func testsIn(dir string) (tests []string, err error) {
+	files, _ := filepath.Glob(filepath.Join(dir, "*_test.go")) // an import path has no sign of a pattern
+	for _, file := range files {
+		source, err := os.ReadFile(file)
+		if err != nil {
+			return nil, err
+		}
+		for _, m := range declaration.FindAllSubmatch(source, -1) {
+			if name := string(m[1]); name != "TestMain" {
+				tests = append(tests, name)
+			}
+		}
+	}
+	return tests, nil
 }

@@ -2,16 +2,21 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"runtime"
 	"slices"
 	"strings"
 )
 
-// onlyWait are packages whose goroutines wait for programs that have no race detector, or that measure what the
-// detector would multiply. `make race` covers them too.
-var onlyWait = []string{
-	"client/e2e/chaos", "client/e2e/consoles", "client/e2e/flood", "client/e2e/hosts", "client/grade/deps", "client/e2e/interop",
-	"client/cli/starter", "examples/course-bank", "examples/gradescope", "internal/arch", "site/build",
+// raced are the packages whose tests all get the race detector, since their own code shares memory between goroutines.
+// `make race` gives it to every package.
+var raced = []string{
+	"adapter", "client/bench", "client/cli/dialogue", "client/cli/watch", "client/console/describe", "client/console/operator",
+	"client/explore/shrink", "client/grade/deps/downloadproxy", "client/grade/gradebook", "client/grade/machine",
+	"client/grade/toolchain", "client/grade/worker", "client/harness", "client/nodes/doctor", "client/nodes/launch",
+	"client/nodes/quota", "client/nodes/readiness", "client/nodes/rpc", "client/nodes/runner", "client/nodes/session",
+	"client/report", "client/report/mergedlog", "client/support/load", "internal/child", "internal/links",
+	"server", "server/service", "server/storage", "server/transport",
 }
 
 // samples has the tests that get the race detector in packages that it would slow down tenfold: their test binary is
@@ -24,11 +29,10 @@ var samples = map[string][]string{
 	"client/support/sandbox":   {"TestProgramEnds", "TestOutputIsCut", "TestTimeUp", "TestLimits", "TestOutletLeadsToThisProcess"},
 }
 
-// seeded has the tests that call testenv.Seeds in packages that get the race detector. With it they play a tenth of their
-// cases, so they run again without it.
-var seeded = map[string][]string{
-	"client/bench":        {"TestCountsAddUpUnderAnyOutage"},
-	"client/nodes/runner": {"TestKnownTimesComeBack"},
+// sandboxed are the packages whose tests use the best sandbox that they find. The quick suite of CI has none, so even
+// their quick tests run again. The step container of .ci/run has them too.
+var sandboxed = []string{
+	"client/cli", "client/grade", "client/grade/deps", "client/grade/reference", "client/nodes/launch", "client/support/sandbox",
 }
 
 // timed are packages with tests of how long something takes, or of timeouts, which paxbank does not count on an
@@ -38,7 +42,8 @@ var timed = []string{"client/e2e/chaos", "client/e2e/flood", "client/e2e/hosts",
 // slowest are packages that take minutes. go test starts packages in the order given, and one of these at the end would
 // leave the machine idle.
 var slowest = []string{
-	"client/grade", "client/grade/deps", "client/e2e/interop", "client/nodes/runner", "client/e2e/compat", "site/build",
+	"client/grade", "client/grade/deps", "client/e2e/interop", "client/nodes/runner", "client/nodes/runner/laws",
+	"client/e2e/compat", "client/e2e/compilers", "site/build",
 }
 
 // batch is one call of go test.
@@ -48,35 +53,40 @@ type batch struct {
 	packages    []string
 }
 
-// plan returns the batches of a run, in their order.
-func plan(pkgs []pkg, race, afterQuick bool) []batch {
-	plain, raced, sampled, alone := batch{}, batch{race: true}, batch{race: true}, batch{timed: true}
-	var allSeeds batch
+// planLong returns the batches that run every test without the race detector, unless a quick run has done it.
+func planLong(pkgs []pkg, quick done) []batch {
+	shared, alone := batch{}, batch{timed: true}
 	for _, p := range pkgs {
-		if race && seeded[p.name] != nil {
-			allSeeds.add(p, seeded[p.name]...)
-		}
-		if race && samples[p.name] != nil {
-			sampled.add(p, samples[p.name]...)
-		}
+		left := quick.leftOf(p)
 		switch {
-		case race && p.concurrent && samples[p.name] == nil && !slices.Contains(onlyWait, p.name):
-			raced.add(p)
+		case len(left) == 0:
 		case slices.Contains(timed, p.name):
-			alone.add(p)
-		case p.beyondQuick || !afterQuick:
-			plain.add(p)
+			alone.add(p.name, left...)
+		default:
+			shared.add(p.name, left...)
 		}
 	}
-	return slices.DeleteFunc([]batch{plain, allSeeds, raced, sampled, alone}, func(b batch) bool { return b.packages == nil })
+	return slices.DeleteFunc([]batch{shared, alone}, func(b batch) bool { return b.packages == nil })
 }
 
-func (b *batch) add(p pkg, tests ...string) {
+// planRace returns the batches with the race detector.
+func planRace() []batch {
+	whole, sampled := batch{race: true}, batch{race: true}
+	for _, name := range raced {
+		whole.add(name)
+	}
+	for _, name := range slices.Sorted(maps.Keys(samples)) {
+		sampled.add(name, samples[name]...)
+	}
+	return []batch{whole, sampled}
+}
+
+func (b *batch) add(name string, tests ...string) {
 	at := len(b.packages)
-	if slices.Contains(slowest, p.name) {
+	if slices.Contains(slowest, name) {
 		at = 0
 	}
-	b.packages = slices.Insert(b.packages, at, p.name)
+	b.packages = slices.Insert(b.packages, at, name)
 	b.tests = append(b.tests, tests...)
 }
 
