@@ -3,12 +3,8 @@ package adapter
 import (
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"hash/fnv"
 	"net"
-	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,7 +16,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
-	"paxbank/internal/atomicfile"
+	"paxbank/internal/grpcopts"
 	"paxbank/internal/ports"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -56,6 +52,8 @@ type adapter struct {
 	topology *pb.Topology // nil before Configure
 	hash     uint64
 	epoch    uint64
+	size     int  // the number of nodes of the bank
+	unused   bool // the last process has ended with the initial balances
 	config   *Config
 	roster   *pb.Roster // nil: not known
 	running  bool
@@ -69,7 +67,7 @@ type adapter struct {
 
 func newAdapter(n Node, id, listen, data string) (*adapter, error) {
 	a := &adapter{node: n, id: id, listen: listen, data: data}
-	err := a.checkNodeDir()
+	err := a.load()
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +82,11 @@ func newAdapter(n Node, id, listen, data string) (*adapter, error) {
 func (a *adapter) close() error {
 	a.changes.Lock()
 	defer a.changes.Unlock()
+	isUnused := a.seesInitialBalances()
 	a.stop()
+	if isUnused {
+		a.noteUnused()
+	}
 	if a.port != nil {
 		a.port.Release()
 	}
@@ -121,9 +123,6 @@ type control struct {
 func (s control) Configure(_ context.Context, q *pb.ConfigureRequest) (*pb.ConfigureReply, error) {
 	s.changes.Lock()
 	defer s.changes.Unlock()
-	if s.topology == nil {
-		s.load()
-	}
 	hash, err := fingerprint(q.GetTopology())
 	if err != nil {
 		return nil, status.Errorf(codes.InvalidArgument, "topology: %v", err)
@@ -152,6 +151,7 @@ func (s control) Configure(_ context.Context, q *pb.ConfigureRequest) (*pb.Confi
 	}
 	s.mu.Lock()
 	s.topology, s.hash, s.epoch, s.config = q.GetTopology(), hash, q.GetEpoch(), config
+	s.size = sizeOf(q.GetTopology())
 	s.mu.Unlock()
 	if again && s.running {
 		return &pb.ConfigureReply{Topology: hash, Epoch: q.GetEpoch()}, nil
@@ -162,18 +162,16 @@ func (s control) Configure(_ context.Context, q *pb.ConfigureRequest) (*pb.Confi
 // begin starts the node in the present epoch.
 func (a *adapter) begin(again bool) error {
 	a.stop()
-	if err := a.checkNodeDir(); err != nil {
+	if _, err := a.stored(); err != nil {
 		return status.Errorf(codes.FailedPrecondition, "%v", err)
-	}
-	dir := a.nodeDir()
-	if !again {
-		if err := os.RemoveAll(dir); err != nil {
-			return status.Errorf(codes.Unavailable, "%v", err)
-		}
 	}
 	a.peers.setOpen(false)
 	listen, err := a.newPort()
-	if err := errors.Join(err, a.save(), os.MkdirAll(dir, 0o700)); err != nil { // in this order, for checkNodeDir
+	if err != nil {
+		return status.Errorf(codes.Unavailable, "%v", err)
+	}
+	dir, isOwn, err := a.prepareNodeDir(again)
+	if err != nil {
 		return status.Errorf(codes.Unavailable, "%v", err)
 	}
 	a.mu.Lock()
@@ -186,7 +184,11 @@ func (a *adapter) begin(again bool) error {
 	}
 	a.calls, a.modified = map[request]*call{}, map[int64]bool{}
 	a.mu.Unlock()
-	if err := a.node.Start(&c); err != nil {
+	err = a.node.Start(&c)
+	if isOwn {
+		writeMark(dir, "")
+	}
+	if err != nil {
 		return mistake("Start", "%v", err)
 	}
 	a.mu.Lock()
@@ -278,6 +280,10 @@ func (s control) Status(ctx context.Context, _ *pb.StatusRequest) (*pb.StatusRep
 	s.mu.Lock()
 	st := &pb.StatusReply{NodeId: s.id, Configured: s.topology != nil, Topology: s.hash, Epoch: s.epoch, Live: s.live}
 	running, live, majority := s.running, s.live, s.live && s.inMajority()
+	header := metadata.Pairs(grpcopts.BankSize, strconv.Itoa(s.size))
+	if s.unused && s.topology == nil {
+		header.Set(grpcopts.Unused, "1")
+	}
 	if s.config != nil {
 		st.Cluster = s.config.Cluster
 	}
@@ -287,6 +293,7 @@ func (s control) Status(ctx context.Context, _ *pb.StatusRequest) (*pb.StatusRep
 		}
 	}
 	s.mu.Unlock()
+	_ = grpc.SetHeader(ctx, header) // fails only outside a call
 	if !running {
 		return st, nil
 	}
@@ -363,6 +370,14 @@ func configOf(q *pb.ConfigureRequest) (*Config, map[string]string, error) {
 	return c, addresses, nil
 }
 
+// sizeOf returns the number of nodes.
+func sizeOf(t *pb.Topology) (size int) {
+	for _, c := range t.GetClusters() {
+		size += len(c.GetNodes())
+	}
+	return size
+}
+
 // fingerprint of a topology without its addresses: the same on all nodes.
 func fingerprint(t *pb.Topology) (uint64, error) {
 	bare := proto.CloneOf(t)
@@ -375,49 +390,4 @@ func fingerprint(t *pb.Topology) (uint64, error) {
 	h := fnv.New64a()
 	h.Write(text)
 	return max(h.Sum64(), 1), err
-}
-
-// save writes the configuration, so that a process that was killed knows its epoch.
-func (a *adapter) save() error {
-	text, err := proto.Marshal(&pb.ConfigureRequest{NodeId: a.id, Topology: a.topology, Epoch: a.epoch})
-	if err != nil {
-		return err
-	}
-	return cmp.Or(os.MkdirAll(a.data, 0o700), atomicfile.WriteBytes(a.file(), 0o600, text))
-}
-
-// nodeDir is the directory of the author's node, which every new epoch empties.
-func (a *adapter) nodeDir() string { return filepath.Join(a.data, "node") }
-
-// checkNodeDir returns an error if something has the name of nodeDir or of file that no adapter has made.
-func (a *adapter) checkNodeDir() error {
-	text, err := os.ReadFile(a.file())
-	saved := &pb.ConfigureRequest{}
-	wasUsed := err == nil && proto.Unmarshal(text, saved) == nil && saved.GetEpoch() > 0
-	if len(text) > 0 && !wasUsed {
-		return fmt.Errorf("--data: %s is not the adapter's: name a new directory", a.file())
-	}
-	found, err := os.Lstat(a.nodeDir())
-	if err != nil || wasUsed && found.IsDir() {
-		return nil
-	}
-	return fmt.Errorf("--data: a reset would delete %s, which is not the adapter's: name a new directory", a.nodeDir())
-}
-
-func (a *adapter) file() string { return filepath.Join(a.data, "adapter.pb") }
-
-// load reads what save has written, if there is anything.
-func (a *adapter) load() {
-	text, err := os.ReadFile(a.file())
-	q := &pb.ConfigureRequest{}
-	if err != nil || proto.Unmarshal(text, q) != nil {
-		return
-	}
-	if hash, err := fingerprint(q.GetTopology()); err == nil {
-		a.mu.Lock()
-		a.hash, a.epoch = hash, q.GetEpoch()
-		a.mu.Unlock()
-	} else {
-		fmt.Fprintf(os.Stderr, "%s: %v\n", a.file(), err)
-	}
 }

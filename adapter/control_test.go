@@ -62,27 +62,38 @@ func (s *switched) SetLive(live bool) error {
 // configure serves a node as n1 of the default bank, in epoch 1.
 func configure(t *testing.T, n Node) control {
 	t.Helper()
+	s := serveFrom(t, n, t.TempDir())
+	configureEpoch(t, s, 1)
+	return s
+}
+
+// serveFrom serves a node as n1, with a data directory.
+func serveFrom(t *testing.T, n Node, data string) control {
+	t.Helper()
 	in, err := ports.Range{First: 20_000, Last: 30_000, Step: 2}.Listen()
 	if err != nil {
 		t.Fatal(err)
 	}
 	in.Close()
-	a, err := newAdapter(n, "n1", ports.Add(in.Addr().String(), -peerOffset), t.TempDir())
+	a, err := newAdapter(n, "n1", ports.Add(in.Addr().String(), -peerOffset), data)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = a.close() })
-	q := &pb.ConfigureRequest{NodeId: "n1", Epoch: 1, Topology: pbconv.TopologyToProto(topology.Default())}
+	return control{adapter: a}
+}
+
+func configureEpoch(t *testing.T, s control, epoch uint64) {
+	t.Helper()
+	q := &pb.ConfigureRequest{NodeId: "n1", Epoch: epoch, Topology: pbconv.TopologyToProto(topology.Default())}
 	for _, c := range q.Topology.Clusters {
 		for _, n := range c.Nodes {
 			n.Address = "127.0.0.1:1"
 		}
 	}
-	s := control{adapter: a}
 	if _, err := s.Configure(t.Context(), q); err != nil {
 		t.Fatal(err)
 	}
-	return s
 }
 
 func setLive(t *testing.T, s control, live bool) {

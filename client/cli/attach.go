@@ -69,7 +69,6 @@ func (f eraseFlag) checkBank(bank *topology.Topology, access *auth.Access) error
 	}
 	defer nodes.Close()
 
-	const advice = "Nothing was changed. If its balances may be lost, add --erase"
 	for _, n := range bank.Nodes() {
 		var header metadata.MD
 		state, err := nodes.Control(n.ID).Status(ctx, &pb.StatusRequest{}, grpc.WaitForReady(true), grpc.Header(&header))
@@ -79,16 +78,34 @@ func (f eraseFlag) checkBank(bank *topology.Topology, access *auth.Access) error
 		if err := f.checkWhole(n.ID, header, len(bank.Nodes())); err != nil {
 			return err
 		}
-		if f.Erase || !state.GetConfigured() {
+		if f.Erase {
 			continue
 		}
-		switch changed, err := hasChangedBalances(ctx, nodes.Inspect(n.ID)); {
-		case changed:
-			return usage("--attach: the bank is in use: node %s has changed balances, and a test would erase them. %s", n.ID, advice)
-		case err != nil:
-			return usage("--attach: a test erases the bank, and node %s does not say whether it is in use (Inspect.Database: %s). %s",
-				n.ID, status.Code(err), advice)
+		if err := checkUnused(ctx, n.ID, state, header, nodes.Inspect(n.ID)); err != nil {
+			return err
 		}
+	}
+	return nil
+}
+
+// checkUnused returns an error unless a node with this status and its header shows that a reset would lose nothing.
+func checkUnused(ctx context.Context, id string, state *pb.StatusReply, header metadata.MD, node pb.InspectClient) error {
+	const advice = "Nothing was changed. If its balances may be lost, add --erase"
+	const unseen = "--attach: a test erases the bank, and node %s does not say whether it is in use (%s). " + advice
+
+	if !state.GetConfigured() {
+		isNew, saysUnused := state.GetEpoch() == 0, len(header.Get(grpcopts.Unused)) > 0
+		if isNew || saysUnused {
+			return nil
+		}
+		return usage(unseen, id, "it has restarted with the data of an earlier bank")
+	}
+
+	switch changed, err := hasChangedBalances(ctx, node); {
+	case changed:
+		return usage("--attach: the bank is in use: node %s has changed balances, and a test would erase them. %s", id, advice)
+	case err != nil:
+		return usage(unseen, id, "Inspect.Database: "+status.Code(err).String())
 	}
 	return nil
 }

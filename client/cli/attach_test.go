@@ -45,6 +45,20 @@ func TestABankInUseNeedsConsent(t *testing.T) {
 	}
 }
 
+func TestARestartedNodeCountsAsInUse(t *testing.T) {
+	for _, c := range []struct {
+		epoch   uint64
+		header  metadata.MD
+		refused bool
+	}{
+		{0, nil, false}, {2, nil, true}, {2, metadata.Pairs(grpcopts.Unused, "1"), false},
+	} {
+		if err := checkUnused(t.Context(), "n1", &pb.StatusReply{Epoch: c.epoch}, c.header, nil); (err != nil) != c.refused {
+			t.Errorf("%+v: %v", c, err)
+		}
+	}
+}
+
 func TestAPartOfABankIsRefused(t *testing.T) {
 	configured := metadata.Pairs(grpcopts.BankSize, "6")
 	standalone := metadata.Pairs(grpcopts.BankSize, "6", grpcopts.OwnTopology, "1")

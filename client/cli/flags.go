@@ -20,7 +20,7 @@ import (
 type nodeFlags struct {
 	NodeCmd string `placeholder:"\"CMD {id} {listen} {data}\"" help:"Program to start as a node. Default: the one that paxbank.yaml names, in this directory or above it, else the reference server."`
 	Server  bool   `help:"Use the reference server, even if there is a paxbank.yaml."`
-	Attach  bool   `group:"Running nodes and TLS:" help:"Use nodes that are already running, at the addresses in the topology. A test resets their bank, so one that has changed balances is refused."`
+	Attach  bool   `group:"Running nodes and TLS:" help:"Use nodes that are already running, at the addresses in the topology. A test resets their bank, so one with changed or unseen balances is refused."`
 	eraseFlag
 	NoBuild bool `help:"Do not run the build command of paxbank.yaml."`
 	// EarlyRelease is passed on to the server.

@@ -71,7 +71,7 @@ var removals = map[string][]string{
 		"client/grade/store/folder.go: f.Path(name)",
 	},
 	"a file of paxbank's shows that it has made it": {
-		"adapter/control.go: dir",
+		"adapter/data.go: dir",
 		"client/grade/store/lock.go: dir",
 		"site/build/main.go: out",
 	},
