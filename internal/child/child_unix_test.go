@@ -152,6 +152,8 @@ func TestOnlyMembersAreSelected(t *testing.T) {
 		process(15, 109, 1, 15), // has the ID of one that was known
 		process(16, 103, 1, 10),
 		{identity: identity{17, 103}, parent: 1, session: 10, ended: true},
+		{identity: identity{18, 103}, name: "tmux: server", parent: 12, session: 18},
+		process(19, 104, 18, 19), // the user's
 	}
 	known := map[identity]bool{{14, 102}: true, {15, 102}: true}
 

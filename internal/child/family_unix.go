@@ -26,7 +26,7 @@ const pipeDescriptor = 19
 // Family is a program and all that it has started. A process group is not enough for that: timeout(1) and `set -m` make
 // groups of their own, and a daemon also leaves its session and its parent. So a member is whatever is in the program's
 // session, descends from a member, or has inherited one of two marks. `env -i` removes only the variable, and a program
-// that closes the files of its children removes only the pipe.
+// that closes the files of its children removes only the pipe. A tmux server is shared, so it has rules of its own.
 type Family struct {
 	mark string   // the name of a variable, so that the marks of nested families add up
 	pipe string   // as the system names it; "" where it does not tell
@@ -36,12 +36,15 @@ type Family struct {
 
 	mu    sync.Mutex
 	known map[identity]bool // members that were seen, and may have lost their parent since
+	// tmuxSessions has the answers of takesFromClients, by the value of TMUX.
+	tmuxSessions map[string]bool
 }
 
 // NewFamily gives a command, which has no ExtraFiles, its marks and a session of its own. Call Started once it runs.
 func NewFamily(cmd *exec.Cmd) *Family {
 	f := &Family{mark: "PAXBANK_FAMILY_" + rand.Text()}
-	cmd.Env = append(cmd.Environ(), f.mark+"=1")
+	inherited := cmd.Environ()
+	cmd.Env = append(inherited, f.mark+"=1", clientMark(inherited, f.mark))
 	if f.pipeFile = newPipe(); f.pipeFile != nil { // otherwise the command will not start either
 		const firstExtra = 3
 		f.pipe = fileOf(os.Getpid(), int(f.pipeFile.Fd()))
@@ -192,8 +195,13 @@ func (f *Family) members() []listed {
 }
 
 func (f *Family) hasMark(m marks) bool {
-	hasPipe := f.pipe != "" && m.file == f.pipe
-	return hasPipe || slices.Contains(m.environment, f.mark+"=1")
+	if hasPipe := f.pipe != "" && m.file == f.pipe; hasPipe {
+		return true
+	}
+	if isInOtherPane(m.environment) {
+		return f.hasOpenedPane(m.environment)
+	}
+	return slices.Contains(m.environment, f.mark+"=1")
 }
 
 // selectMembers returns the processes of a family that have not ended, in the order of their IDs.
@@ -203,7 +211,8 @@ func selectMembers(all []listed, root identity, known map[identity]bool, isMarke
 	var found []listed
 	children := map[int][]listed{}
 	for _, p := range all {
-		if p.ended || p.start < root.start {
+		isShared := p.isTmuxServer() && p.identity != root
+		if p.ended || p.start < root.start || isShared {
 			continue
 		}
 		children[p.parent] = append(children[p.parent], p)

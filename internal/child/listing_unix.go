@@ -16,6 +16,7 @@ type identity struct {
 // listed is a process as the system lists it.
 type listed struct {
 	identity
+	name                   string // of its program, or one that it has chosen
 	parent, group, session int
 	ended                  bool // it only waits for its parent to notice
 	stopped                bool

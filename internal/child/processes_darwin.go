@@ -17,6 +17,7 @@ func listProcesses() (all []listed) {
 		session, _ := unix.Getsid(pid)
 		all = append(all, listed{
 			identity: identity{pid, uint64(process.Proc.P_starttime.Nano())},
+			name:     unix.ByteSliceToString(process.Proc.P_comm[:]),
 			parent:   int(process.Eproc.Ppid), group: int(process.Eproc.Pgid), session: session,
 			ended:   process.Proc.P_stat == stateZombie,
 			stopped: process.Proc.P_stat == stateStopped,

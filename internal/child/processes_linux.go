@@ -17,6 +17,7 @@ func listProcesses() (all []listed) {
 		}
 		all = append(all, listed{
 			identity: identity{stat.PID, stat.Starttime},
+			name:     stat.Comm,
 			parent:   stat.PPID, group: stat.PGRP, session: stat.Session,
 			ended:   stat.State == "Z" && stat.NumThreads <= 1, // the first thread may end before the others
 			stopped: stat.State == "T",
