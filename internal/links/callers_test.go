@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"testing"
@@ -41,9 +40,7 @@ var callers = map[string]func(t *testing.T, address string) caller{
 		return programCaller(t, "env", "PYTHONPATH="+packages, "python3", "testdata/caller.py", address)
 	},
 	"java": func(t *testing.T, address string) caller {
-		if os.Getenv("INTEROP") != "all" {
-			testenv.Optional(t, "only with INTEROP=all")
-		}
+		testenv.Long(t)
 		testenv.Need(t, "java", "mvn")
 		libraries := t.TempDir()
 		testenv.Run(t, "../../examples/starter-java", "mvn", "--quiet", "dependency:copy-dependencies", "-DoutputDirectory="+libraries)

@@ -14,10 +14,9 @@ import (
 
 // Fail puts a node out of reach until Recover: no gRPC message gets to it or from it.
 //
-// Unlike Cut, this must cost nothing to a bank that obeys SetLive. So no connection is closed, after which
-// gRPC would back off; no stream is ended, which a bank may never open again; and nothing hangs. A new call
-// is refused at once, with UNAVAILABLE, and open streams lose whole messages. If one side ends a call that has lost a
-// message, the caller gets UNAVAILABLE too: no network delivers the end of a call without all that precedes it.
+// Unlike Cut, this closes no connection, after which gRPC would back off. A new call is refused at once, with
+// UNAVAILABLE. An open stream swallows what is sent on it. No network delivers what follows a gap, so a stream that has
+// lost anything ends with UNAVAILABLE: when one side ends it, or else at Recover, when it can be opened again at once.
 //
 // That needs HTTP/2 without TLS. Other connections are left alone, and Leaked reports them.
 func (l *Links) Fail(node string) { l.setFailed(node, true) }
@@ -31,7 +30,10 @@ func (l *Links) setFailed(node string, failed bool) {
 	l.failed[node] = failed
 	for _, k := range l.links {
 		for c := range k.conns {
-			c.shield.up.Store(l.failed[k.from] || l.failed[k.to])
+			up := l.failed[k.from] || l.failed[k.to]
+			if wasUp := c.shield.up.Swap(up); wasUp && !up {
+				l.wg.Go(c.endLossyStreams) // a write may have to wait for a frozen node
+			}
 		}
 	}
 }
@@ -44,9 +46,6 @@ const (
 	codeNoError = 0x0
 	codeCancel  = 0x8
 )
-
-// messageHead is the length of the flag and the size that precede a gRPC message.
-const messageHead = 5
 
 // shield filters a connection while one of its nodes has failed. Headers always pass, since each
 // depends on those before.
@@ -64,17 +63,24 @@ type shield struct {
 	refused []uint32 // streams
 }
 
-// stream follows the gRPC messages of both directions, so that only whole ones are lost.
+// stream is what the shield knows of a call.
 type stream struct {
+	hasData  bool
 	other    bool // it is not gRPC
 	answered bool // the headers of the answer have passed
-	lossy    bool // a message is missing, so neither side may see a regular end
-	sides    [2]struct {
-		head  []byte
-		left  int // bytes of the message
-		drop  bool
-		ended bool
+	lossy    bool // data is missing, so no more may pass, and neither side may see a regular end
+	ended    [2]bool
+}
+
+// carry notes data of the stream, and makes it lossy if the shield is up.
+func (s *stream) carry(data []byte, up bool) {
+	if len(data) == 0 {
+		return
 	}
+	if !s.hasData {
+		s.hasData, s.other = true, data[0] > 1 // a gRPC message begins with a flag
+	}
+	s.lossy = s.lossy || up && !s.other
 }
 
 // filter returns the frames that go on, and those that go back to their sender. pass is nil if it would be
@@ -160,9 +166,7 @@ func unavailable(answered bool) []byte {
 // frame returns what passes in the place of a frame, if that is changed, and what goes back to its sender.
 func (s *shield) frame(direction int, f *frame, up bool) (instead, back []frame, changed bool) {
 	if f.opaque {
-		if up {
-			s.leaked.Store(true)
-		}
+		s.noteLeak(up)
 		return nil, nil, false
 	}
 
@@ -184,68 +188,62 @@ func (s *shield) frame(direction int, f *frame, up bool) (instead, back []frame,
 	case open == nil || f.kind != frameData && f.kind != frameHeaders:
 		return nil, nil, false
 	case f.kind == frameData:
-		instead, back, changed = s.data(open, direction, f, up)
+		open.carry(payload(f), up)
 	}
 
 	ends := f.flags&flagEndStream != 0
-	isStatus := ends && f.kind == frameHeaders && direction == answering
-	isLastRequest := ends && f.kind == frameData && direction == asking
+	isLost := f.kind == frameData && open.lossy
+	size := lengthOf(f.bytes)
 	switch {
 	case open.other:
-	case isStatus && (open.lossy || up):
+		s.noteLeak(up)
+	case isLost && !ends:
+		return nil, append(credit(size, 0), credit(size, f.stream)...), true
+	case isLost && direction == asking:
+		return []frame{s.refuse(f.stream)}, credit(size, 0), true
+	case isLost:
+		return s.abort(f.stream), credit(size, 0), true
+	case ends && direction == answering && (open.lossy || up):
 		return append(s.abort(f.stream), *f), nil, true // the caller reads these headers, and ignores them
-	case isLastRequest && open.lossy:
-		return []frame{s.refuse(f.stream)}, credit(lengthOf(f.bytes), 0), true
 	}
 
 	open.answered = open.answered || direction == answering
 	if ends {
-		open.sides[direction].ended = true
-		if open.sides[1-direction].ended {
+		open.ended[direction] = true
+		if open.ended[1-direction] {
 			delete(s.streams, f.stream)
 		}
 	}
-	return instead, back, changed
+	return nil, nil, false
 }
 
-// data takes the messages out of a frame that begin while the shield is up.
-func (s *shield) data(open *stream, direction int, f *frame, up bool) (instead, back []frame, changed bool) {
-	side, all := &open.sides[direction], payload(f)
-	var kept []byte
-	for at := 0; at < len(all) && !open.other; {
-		if side.left == 0 && len(side.head) == 0 {
-			side.drop, open.other = up && all[at] <= 1, all[at] > 1
-		}
-		n := min(side.left, len(all)-at)
-		if side.left -= n; n == 0 {
-			n = min(messageHead-len(side.head), len(all)-at)
-			if side.head = append(side.head, all[at:at+n]...); len(side.head) == messageHead {
-				side.left, side.head = int(binary.BigEndian.Uint32(side.head[1:])), side.head[:0]
-			}
-		}
-		if side.drop && !changed {
-			kept, changed = slices.Clone(all[:at]), true
-		} else if !side.drop && changed {
-			kept = append(kept, all[at:at+n]...)
-		}
-		at += n
-	}
-	if open.other && up {
+// noteLeak is called for what passes because it is not gRPC.
+func (s *shield) noteLeak(up bool) {
+	if up {
 		s.leaked.Store(true)
 	}
-	if !changed {
-		return nil, nil, false
+}
+
+// refuseLossy refuses the calls that have lost data, and returns the frames that end them for the server.
+func (s *shield) refuseLossy() (resets []frame) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for id, open := range s.streams {
+		if open.lossy && !slices.Contains(s.refused, id) {
+			resets = append(resets, s.refuse(id))
+		}
 	}
-	open.lossy = true
-	ends := f.flags & flagEndStream
-	if len(kept) > 0 || ends != 0 {
-		instead = []frame{newFrame(frameData, ends, f.stream, kept)}
+	return resets
+}
+
+// endLossyStreams ends the calls that have lost data, for both sides.
+func (c *conn) endLossyStreams() {
+	if c.severed.Load() { // the end of the cut closes the connection
+		return
 	}
-	lost := lengthOf(f.bytes) - len(kept)
-	if back = credit(lost, 0); ends == 0 {
-		back = append(back, credit(lost, f.stream)...)
+	if c.tellBoth(c.shield.refuseLossy()) != nil {
+		c.close()
 	}
-	return instead, back, true
 }
 
 // credit lets a sender send as much again as was taken from it, on a stream or, with 0, on the connection.
@@ -272,7 +270,12 @@ func (c *conn) forward(direction int, all []byte, frames []frame) error {
 	if err != nil {
 		return err
 	}
-	if err := c.out.sendFrames(back); err != nil {
+	return c.tellBoth(back)
+}
+
+// tellBoth sends frames of the shield to the server, and then what it has to tell the caller.
+func (c *conn) tellBoth(toServer []frame) error {
+	if err := c.out.sendFrames(toServer); err != nil {
 		return err
 	}
 	return c.sendReplies()

@@ -46,8 +46,8 @@ func TestFailedNodeIsOutOfReach(t *testing.T) {
 	}
 }
 
-// A stream stays open, and loses exactly the messages that were sent meanwhile.
-func TestStreamOutlivesAFailure(t *testing.T) {
+// A stream has no gap: it ends at the recovery if it has lost a message, and can be opened again at once.
+func TestAStreamThatHasLostAMessageEnds(t *testing.T) {
 	l := nodes(t, Options{})
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -70,18 +70,22 @@ func TestStreamOutlivesAFailure(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
 	p := connect(t, l, "n1", "n2")
-	s, err := p.conn.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, "/test.Echo/Echo")
-	if err != nil {
-		t.Fatal(err)
-	}
-	echo := func(text string) {
+	echo := func(s grpc.ClientStream, text string) {
 		t.Helper()
 		var got wrapperspb.StringValue
 		if err := errors.Join(s.SendMsg(wrapperspb.String(text)), s.RecvMsg(&got)); err != nil || got.GetValue() != text {
 			t.Fatalf("sent %q, got %.20q: %v", text, got.GetValue(), err)
 		}
 	}
-	echo("before")
+	open := func() grpc.ClientStream {
+		s, err := p.conn.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, "/test.Echo/Echo")
+		if err != nil {
+			t.Fatal(err)
+		}
+		echo(s, "first")
+		return s
+	}
+	s, idle := open(), open()
 	l.Fail("n2")
 	for range 20 { // more than the windows hold
 		if err := s.SendMsg(wrapperspb.String(strings.Repeat("x", 40_000))); err != nil {
@@ -96,7 +100,13 @@ func TestStreamOutlivesAFailure(t *testing.T) {
 		}
 	}
 	l.Recover("n2")
-	echo("after")
+	_ = s.SendMsg(wrapperspb.String("after the gap")) // the receiver reports the status
+	var got wrapperspb.StringValue
+	if err := s.RecvMsg(&got); status.Code(err) != codes.Unavailable {
+		t.Errorf("got %.20q: %v", got.GetValue(), err)
+	}
+	echo(idle, "after")
+	open()
 }
 
 func TestOtherProtocolsLeak(t *testing.T) {

@@ -129,6 +129,9 @@ type call struct {
 	ended    [2]bool
 }
 
+// messageHead is the length of the flag and the size that precede a gRPC message.
+const messageHead = 5
+
 // message is a gRPC message that is being received: five bytes with its length, then itself.
 type message struct {
 	head []byte
