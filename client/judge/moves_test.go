@@ -1,6 +1,7 @@
 package judge_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -122,6 +123,37 @@ func TestMovedItems(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// A command that must have no effect has none either in a bank that lacks its call.
+func TestACallThatIsNotOfferedMeetsNoRow(t *testing.T) {
+	for _, command := range []string{"M(1, c2)", "(1, 11, 2)"} {
+		for _, wanted := range []string{"aborted", "failed", "!=committed"} {
+			for _, answer := range []outcome.Outcome{outcome.Failed, outcome.Aborted, outcome.Unknown} {
+				rows, err := testset.ParseExpected("t.expected.csv", fmt.Appendf(nil, "1,outcome,%q,%s,1\n", command, wanted))
+				if err != nil {
+					t.Fatal(err)
+				}
+				set := judgetest.Scene(t, fmt.Sprintf("1,%q,\n", command), string(answer))
+				losingAt(set, 0, "c2")
+				isMove := command[0] == 'M'
+				if isMove {
+					set.Calls[0].Kind = record.MoveCall
+				}
+				if v := judge.Judge(set, rows); answer != outcome.Unknown && wanted == "aborted" && v.Score != 1 {
+					t.Errorf("%s is %s by a right bank: %q", command, answer, judgetest.Bad(v))
+				}
+
+				set.Calls[0].Reason = outcome.NotImplemented
+				if v := judge.Judge(set, rows); v.Score != 0 || v.Verdict == Pass {
+					t.Errorf("%s is not offered and ends as %s, and meets the row %s", command, answer, wanted)
+				}
+				if v := judge.Judge(set, nil); isMove && (v.Verdict != Fail || v.Causes[0].Name != "moves-not-offered") {
+					t.Errorf("a move that is not offered and ends as %s: %s", answer, judgetest.Shown(&v))
+				}
+			}
+		}
 	}
 }
 

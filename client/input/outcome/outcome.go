@@ -60,6 +60,9 @@ type Reply struct {
 	Unanswered string
 }
 
+// NotOffered reports whether a node has said that it lacks the call, and no other attempt has committed.
+func (r *Reply) NotOffered() bool { return r.Reason == NotImplemented && r.Outcome != Committed }
+
 // Reason says why a command or a wait did not succeed, so that no program has to read messages. It is
 // empty for reasons that nothing depends on.
 type Reason string

@@ -138,6 +138,7 @@ func compareCall(ev *onnodes.Evidence, row *testset.Expectation, position int) r
 
 // meaningsOfAnswer returns the outcomes that the answer to the call at a position can stand for.
 //
+//   - A call that the bank does not offer stands for nothing, although it has no effect either.
 //   - An answer that the row itself names stands only for itself.
 //   - A missing answer stands for the outcome that the final balances show.
 //   - A refusal without a reason stands for each reason for which a correct bank could refuse the command. So
@@ -147,6 +148,9 @@ func compareCall(ev *onnodes.Evidence, row *testset.Expectation, position int) r
 // The list does not depend on whether the row demands or forbids an outcome.
 func meaningsOfAnswer(ev *onnodes.Evidence, row *testset.Expectation, position int) []outcome.Outcome {
 	call := &ev.Set.Calls[position]
+	if call.NotOffered() {
+		return nil
+	}
 	if slices.ContainsFunc(row.Conditions, func(c testset.Condition) bool { return c.Outcome == call.Outcome }) {
 		return []outcome.Outcome{call.Outcome}
 	}

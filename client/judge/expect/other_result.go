@@ -43,11 +43,11 @@ func (c *rowChecker) hasOtherRightResult(row *testset.Expectation) bool {
 // callIsRight reports whether a correct bank may answer the call at a position as this bank did, and no earlier wrong
 // outcome has affected the call's items.
 func (c *rowChecker) callIsRight(position int) bool {
-	if hasCommand := position < len(c.ev.Index.CommandOfCall); !hasCommand {
+	call := &c.ev.Set.Calls[position]
+	if hasCommand := position < len(c.ev.Index.CommandOfCall); !hasCommand || call.NotOffered() {
 		return false
 	}
 
-	call := &c.ev.Set.Calls[position]
 	for _, item := range call.Command.Items() {
 		if line, affected := c.firstWrongLines()[item]; affected && line < call.Command.Line {
 			return false

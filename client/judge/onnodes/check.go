@@ -83,6 +83,7 @@ func checkInvariants(ev *Evidence) []finding.Finding {
 		checkLiveNodesAnswered(ev),
 		checkOutcomesKnown(ev),
 		checkBalancesMatchCommits(ev),
+		checkMovesAreOffered(ev),
 		checkMoves(ev),
 		checkReplicasAgree(ev),
 		checkNoOverdraft(ev),

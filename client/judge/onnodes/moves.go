@@ -14,6 +14,20 @@ import (
 // PrintReshard. This file checks that the cluster which has given an item away no longer lists it. Otherwise its money
 // would exist twice.
 
+// checkMovesAreOffered fails for the first move that the bank does not offer. Otherwise a bank without any code for
+// moves would pass each set in which a move must have no effect.
+func checkMovesAreOffered(ev *Evidence) []finding.Finding {
+	for i := range ev.Set.Calls {
+		call := &ev.Set.Calls[i]
+		if call.Kind == record.MoveCall && call.NotOffered() {
+			f := finding.Fail(kindNoShards).Want("Shards.Move").Got("not offered").OnCommand(&call.Command)
+			f.Explain("line %d %s: %s", call.Command.Line, call.Command.Text, call.Message)
+			return []finding.Finding{f}
+		}
+	}
+	return nil
+}
+
 // checkMoves checks that an item which has moved is only in its new cluster, and that the plans of PrintReshard are
 // sound. It returns nothing for a set that moves and plans nothing.
 func checkMoves(ev *Evidence) (findings []finding.Finding) {

@@ -7,7 +7,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
 	"paxbank/client/nodes/failover"
 	"paxbank/client/nodes/progress"
@@ -90,7 +89,7 @@ func (r *refusalRule) beginFirstTry(ctx context.Context, call *record.Call) (end
 // deservesSecondTry reports whether a call was refused although the bank owes it, and something explains that.
 // itemsWereFree is what seesItemsFree has found, or false if it was not asked.
 func (r *refusalRule) deservesSecondTry(ctx context.Context, call *record.Call, itemsWereFree bool) bool {
-	if !r.retryRules.canSendAgain(call) || call.Reason == outcome.NotImplemented {
+	if !r.retryRules.canSendAgain(call) || call.NotOffered() {
 		return false
 	}
 

@@ -80,8 +80,8 @@ func (s *Session) Move(ctx context.Context, item int64, cluster string, deadline
 			s.hear(r.Epoch, to, r.peerIndex)
 			s.record(item, place{to, r.at.version + 1})
 		}
-	case r.NotOffered && r.Attempts == 1: // nobody can have taken it
-		r.Outcome, r.Reason, r.Message = outcome.Failed, outcome.NotImplemented, "not offered: "+r.Message
+	case r.NotOffered() && r.Attempts == 1: // nobody can have taken it
+		r.Outcome, r.Message = outcome.Failed, "not offered: "+r.Message
 		s.mu.Lock()
 		id := s.id
 		s.mu.Unlock()

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/input/outcome"
 	"paxbank/client/nodes/replies"
 	"paxbank/internal/clock"
 	"paxbank/internal/topology"
@@ -69,8 +70,8 @@ type conclusion struct {
 	unclear bool
 	// unclearAt is the first node of such an attempt. nodeError is the last error with which a node ended one.
 	unclearAt, nodeError string
-	// notOffered: a node does not implement the call. It was the last one that was asked.
-	notOffered bool
+	// reason is NotImplemented if the last node that was asked lacks the call.
+	reason     outcome.Reason
 	unanswered string // as in outcome.Reply
 	attempts   int
 	node       string

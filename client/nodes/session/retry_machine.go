@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/input/outcome"
 	"paxbank/internal/clock"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -186,7 +187,7 @@ func (r *retry) settledBy(a *answer) bool {
 	id := r.conns[a.at].id
 	r.said[a.at] = a.message
 	if a.kind == unimplemented {
-		r.unclear, r.notOffered, r.message = true, true, id+": "+a.message
+		r.unclear, r.reason, r.message = true, outcome.NotImplemented, id+": "+a.message
 		return true
 	}
 	if a.refused && r.s.shouldServe(id) {

@@ -23,8 +23,6 @@ type Result struct {
 	Timestamp uint64
 	// Epoch is the epoch in which the request was sent.
 	Epoch uint64
-	// NotOffered: the node that was asked does not implement the call.
-	NotOffered bool
 	// Errored: no answer decided the request, and a node ended a send with an error, which Message quotes.
 	Errored bool
 	// Asked is the node that got a request whose outcome is Unknown.
@@ -325,7 +323,7 @@ func (s *Session) submitOnce(ctx context.Context, item int64, until time.Time, t
 			at = s.learn(item, &e.answer)
 		}
 	}
-	r.Node, r.Message, r.Unanswered, r.NotOffered, r.at = e.node, e.message, e.unanswered, e.notOffered, at
+	r.Node, r.Message, r.Unanswered, r.Reason, r.at = e.node, e.message, e.unanswered, e.reason, at
 	meaning := e.answer.means(replies.Transfer)
 	switch {
 	case !e.decided && e.unclear:
@@ -454,7 +452,7 @@ func (s *Session) read(ctx context.Context, item int64, level pb.ReadLevel, unti
 
 // concludeRead sets the outcome of a read.
 func (r *Result) concludeRead(e *conclusion) {
-	r.Node, r.Message, r.Unanswered = e.node, e.message, e.unanswered
+	r.Node, r.Message, r.Unanswered, r.Reason = e.node, e.message, e.unanswered, e.reason
 	switch {
 	case e.decided && e.answer.result == pb.Result_RESULT_COMMITTED:
 		r.Outcome, r.Value = outcome.Value, e.answer.balance
