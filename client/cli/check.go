@@ -26,6 +26,9 @@ func (c *checkCommand) run(d *cli) (int, error) {
 	if err != nil {
 		return result.ExitUsage, err
 	}
+	if err := refuseOverlooked(plans); err != nil {
+		return result.ExitUsage, err
+	}
 	forConsoles := c.ForConsoles || new(nodeFlags).ownConsole() != ""
 	for _, p := range plans {
 		if forConsoles {

@@ -75,6 +75,9 @@ func (c *shrinkCommand) run(d *cli) (int, error) {
 	if err != nil {
 		return result.ExitUsage, err
 	}
+	if err := refuseOverlooked(plans); err != nil {
+		return result.ExitUsage, err
+	}
 	var like *form.Form
 	if c.Console != "" {
 		plans[0].Expected = nil

@@ -54,7 +54,16 @@ func (s *Options) readChoices(p *Plan) (*choices, error) {
 	}
 	c := &choices{course: read, files: map[int]*topology.Topology{}, sets: map[int]*topology.Topology{}}
 	c.said = setting.Files{BankFlags: s.bankFlags(), Course: setting.OfCourse(name, read)}
-	return c, s.topologyFiles(p, c)
+	if err := s.topologyFiles(p, c); err != nil {
+		return nil, err
+	}
+
+	// On another bank, all that follows would mislead. But a suite must still open, for the scores that it has stored.
+	p.Overlooked = s.bankPassedOver(p, c)
+	if s.Unattended {
+		return c, nil
+	}
+	return c, p.Overlooked
 }
 
 // namesBank reports whether a topology file or the course describes the bank.
@@ -164,9 +173,6 @@ func (s *Options) readCourse(p *Plan) (*course.Course, string, error) {
 		switch _, err := os.Stat(beside); {
 		case p.Path != "" && !errors.Is(err, fs.ErrNotExist):
 			name = beside
-		case hasNoTopology && !s.Unattended && bankOfOriginal(p.Path) != "":
-			const format = "%s is not read for %s: rename the test set or that file, so that their names begin alike, or name it with --course or --topology"
-			return nil, "", fmt.Errorf(format, bankOfOriginal(p.Path), p.Path)
 		case s.Default != "" && hasNoTopology:
 			name, from = s.Default, s.DefaultFrom
 		default:
@@ -183,22 +189,6 @@ func (s *Options) readCourse(p *Plan) (*course.Course, string, error) {
 		name = from
 	}
 	return c, name, nil
-}
-
-// bankOfOriginal returns a course or topology that was meant for a second download such as "lab3 (1).csv", or "".
-// A browser puts the number before the last extension, and only on names that are taken.
-func bankOfOriginal(testSet string) string {
-	parts := copyName.FindStringSubmatch(stem(testSet))
-	if parts == nil || !strings.HasSuffix(parts[2], ")") {
-		return ""
-	}
-	original, mark := parts[1], parts[2]
-	for _, name := range []string{".course" + mark, ".topology" + mark, ".course", ".topology"} {
-		if _, err := os.Stat(original + name + ".yaml"); err == nil {
-			return original + name + ".yaml"
-		}
-	}
-	return ""
 }
 
 // faultBeside returns the kind of fault that the course beside a test set asks for. The test set needs it also when a

@@ -9,13 +9,11 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"paxbank/client/input/testset"
 	"paxbank/client/input/workbook"
-	"paxbank/client/support/escape"
 	"paxbank/internal/topology"
 )
 
@@ -58,7 +56,7 @@ func (p *Plan) decodeExpected(data []byte) expectedFile {
 // that the test set and its topologies have no errors.
 func (s *Options) addExpected(p *Plan, f expectedFile, read sheets, valid bool) []error {
 	if cmp.Or(s.ExpectedFile, p.Path) == p.Path { // the user has not chosen one
-		p.noteOverlooked()
+		p.Overlooked = errors.Join(p.Overlooked, expectedKind.passedOver(p.Path, p.ExpectedPath))
 	}
 	if p.ExpectedPath == "" {
 		return nil
@@ -94,78 +92,6 @@ func expectedBeside(testSet string) string {
 		_, err := os.Stat(path)
 		return errors.Is(err, fs.ErrNotExist)
 	})...)
-}
-
-// meantAsExpected matches the name of a table that consists of a word for expected results, perhaps misspelt, and
-// perhaps the name of the test set, which is its first argument. Programs add extensions, and the mark of a copy,
-// which is the second.
-const meantAsExpected = `(?i)^(?:%[1]s(?:\.csv|\.xlsx)?[ ._(-]*)?(?:ex[cp]{1,2}e[a-z]{0,2}t(?:ed|d|s|ations?)?|exp|answers)` +
-	`(?:[ ._-]?(?:results?|outputs?|values?))?\)?(?:[ ._-]*%[1]s)?%[2]s *(?:\.(?:csv|tsv|txt|xlsx?|ods))*$`
-
-const anyCopyMark = `(?: ?\([0-9]+\)| (?:- )?copy)?`
-
-// copyName splits the name that a browser or file manager gives to a second file, such as "lab3 (1)" or "lab3-2".
-var copyName = regexp.MustCompile(`(?i)^(.+?)( ?\([0-9]+\)| (?:- )?copy(?: \(?[0-9]+\)?)?|[ -][0-9]+)$`)
-
-// expectedNames matches the names that are meant as the expected file of a test set with this stem. If it has no
-// expected file, that includes those made from the name of its original.
-func expectedNames(stem string, hasExpected bool) *regexp.Regexp {
-	stem = strings.ToValidUTF8(stem, "\uFFFD")
-	pattern := fmt.Sprintf(meantAsExpected, regexp.QuoteMeta(stem), anyCopyMark)
-	if parts := copyName.FindStringSubmatch(stem); parts != nil && !hasExpected {
-		original, mark := regexp.QuoteMeta(parts[1]), regexp.QuoteMeta(parts[2])
-		// Browsers count each name by itself. "lab-2" may be another lab, so its file needs the same mark.
-		if isDownload := strings.HasSuffix(parts[2], ")"); isDownload {
-			mark = "(?:" + mark + "|" + anyCopyMark + ")"
-		}
-		pattern += "|" + fmt.Sprintf(meantAsExpected, original, mark)
-	}
-	return regexp.MustCompile(pattern)
-}
-
-// noteOverlooked warns of each file that was meant as the expected file, and sets Overlooked if none is read.
-func (p *Plan) noteOverlooked() {
-	right := cmp.Or(p.ExpectedPath, stem(p.Path)+".expected.csv")
-	for _, name := range overlooked(p.Path, p.ExpectedPath) {
-		text := fmt.Sprintf("%s: warning: this file is not read (the expected results of %s are those in %s, or in the file that --expected names)",
-			name, filepath.Base(p.Path), filepath.Base(right))
-		p.Warn([]string{escape.Text(text)})
-		if p.ExpectedPath != "" || p.Overlooked != nil {
-			continue
-		}
-
-		path, rightName := filepath.Join(filepath.Dir(p.Path), name), filepath.Base(right)
-		if strings.EqualFold(filepath.Ext(name), ".xlsx") {
-			rightName = stem(rightName) + ".xlsx"
-		}
-		text = fmt.Sprintf("%s looks like the expected file of %s, but would not be read: rename it to %s, or add %s. If it is something else, move it away",
-			path, filepath.Base(p.Path), rightName, escape.CommandLine([]string{"--expected", path}))
-		p.Overlooked = errors.New(escape.Text(text))
-	}
-}
-
-// overlooked returns the names of the files beside a test set that were meant as its expected file, but are not the one
-// that is used.
-func overlooked(testSet, used string) (names []string) {
-	dir, meant := filepath.Dir(testSet), expectedNames(filepath.Base(stem(testSet)), used != "")
-	usedFile, _ := os.Stat(used)  // nil if there is none
-	entries, _ := os.ReadDir(dir) // what cannot be listed cannot be named
-	for _, entry := range entries {
-		if !meant.MatchString(entry.Name()) || entry.Name() == filepath.Base(testSet) {
-			continue
-		}
-		if file, err := os.Stat(filepath.Join(dir, entry.Name())); err == nil && !file.IsDir() && !os.SameFile(file, usedFile) {
-			names = append(names, entry.Name())
-		}
-	}
-
-	// The first one is recommended, and "lab3 (2).csv" most likely came with "lab3.expected (2).csv".
-	if parts := copyName.FindStringSubmatch(filepath.Base(stem(testSet))); parts != nil {
-		if at := slices.IndexFunc(names, func(name string) bool { return strings.HasSuffix(stem(name), parts[2]) }); at > 0 {
-			names[0], names[at] = names[at], names[0]
-		}
-	}
-	return names
 }
 
 // rowReader is testset.ReadExpected, or its form for stored runs.

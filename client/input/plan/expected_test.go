@@ -21,16 +21,60 @@ func TestAMisnamedExpectedFileIsNamed(t *testing.T) {
 			t.Fatal(err)
 		}
 		read := p.Expected != nil // a file system may ignore case
-		if noticed := read || strings.Contains(strings.Join(p.Warnings, ""), name); noticed != meant {
-			t.Errorf("%s: warnings %q", name, p.Warnings)
-		}
-		if wantRefusal := meant && !read; wantRefusal != (p.Overlooked != nil) {
+		if wantRefusal := meant && !read; wantRefusal != (p.Overlooked != nil) || wantRefusal && !strings.Contains(p.Overlooked.Error(), name) {
 			t.Errorf("%s: overlooked: %v", name, p.Overlooked)
 		}
 
 		testenv.WriteFiles(t, dir, map[string]string{"t.expected.csv": "1,balance,1,10\n"})
 		if p, err = new(Options).Read(filepath.Join(dir, "t.csv")); err != nil || p.Overlooked != nil {
 			t.Errorf("%s beside the right file: %v, %+v", name, err, p)
+		}
+	}
+}
+
+func TestNoFileBesideATestSetIsPassedOver(t *testing.T) {
+	const rows, otherRows, bank, otherBank = "1,balance,1,10\n", "1,balance,2,10\n", "bank: {clusters: 1}\n", "bank: {clusters: 2}\n"
+	type files = map[string]string
+	for _, c := range []struct {
+		beside  files
+		options Options
+		want    string // the file that is refused
+	}{
+		{beside: files{"t.expected.csv": rows, "t.expected (1).csv": otherRows}, want: "t.expected (1).csv"},
+		{beside: files{"t.expected.csv": rows, "t.expected.xlsx": otherRows}, want: "t.expected.xlsx"},
+		{beside: files{"t.expected.csv": rows, "t.expected (1).csv": otherRows, "t (1).csv": ""}},
+		{beside: files{"t.expected.csv": rows, "expected.csv": otherRows}},
+
+		{beside: files{"t.course.yml": bank}, want: "t.course.yml"},
+		{beside: files{"T_Course.yaml": bank}, want: "T_Course.yaml"},
+		{beside: files{"t.course.yaml.txt": bank}, want: "t.course.yaml.txt"},
+		{beside: files{"t.csv.course.yaml": bank}, want: "t.csv.course.yaml"},
+		{beside: files{"t.course.yml": bank}, options: Options{Default: "{}"}, want: "t.course.yml"},
+		{beside: files{"t.course.yml": bank}, options: Options{Unattended: true}, want: "t.course.yml"},
+		{beside: files{"t.course.yml": bank}, options: Options{Default: "t.course.yml"}},
+		{beside: files{"t.course.yml": bank}, options: Options{Course: "{}"}},
+		{beside: files{"t.course.yaml": bank, "t.course (1).yaml": otherBank}, want: "t.course (1).yaml"},
+		{beside: files{"t.course.yaml": bank, "t.course (1).yaml": bank}},
+		{beside: files{"course.yaml": bank}, want: "course.yaml"},
+		{beside: files{"course.yaml": bank}, options: Options{Unattended: true}},
+		{beside: files{"course.txt": "Distributed Systems\n", "t2.course.yml": bank, "topology.yaml": ""}},
+
+		{beside: files{"t.yml": ""}, want: "t.yml"},
+		{beside: files{"t.topology.yml": ""}, want: "t.topology.yml"},
+		{beside: files{"t.yml": "sections: []\n"}},
+		{beside: files{"t.yml": bank}, options: Options{Course: "t.yml"}},
+	} {
+		t.Chdir(t.TempDir())
+		testenv.WriteFiles(t, ".", c.beside)
+		testenv.WriteFiles(t, ".", files{"t.csv": "1,(1)\n"})
+		p, err := c.options.Read("t.csv")
+		if err == nil {
+			err = p.Overlooked
+		} else if c.options.Unattended {
+			t.Errorf("%q: a suite does not open: %v", c.beside, err)
+		}
+		if (err != nil) != (c.want != "") || err != nil && !strings.HasPrefix(err.Error(), c.want+" looks like") {
+			t.Errorf("%q with %q: %v", c.beside, c.options.Args(), err)
 		}
 	}
 }

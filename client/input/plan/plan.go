@@ -21,7 +21,7 @@ import (
 
 // Plan is a checked test set with its topologies and expectations.
 type Plan struct {
-	// Overlooked says what to rename, if no expected results are read although a file or sheet seems to have them.
+	// Overlooked says what to rename, if a file or sheet seems to be meant for the test set, and is not read.
 	Overlooked error
 
 	Path     string
@@ -219,7 +219,7 @@ func (s *Options) read(path string, parse func(testset.Layout, string, []byte) (
 	}
 	ofSheets := read.warnings()
 	if at := slices.IndexFunc(ofSheets, func(w string) bool { return strings.Contains(w, straySheet) }); at >= 0 && p.ExpectedPath == "" {
-		p.Overlooked = errors.New(strings.Replace(ofSheets[at], "warning: ", "", 1))
+		p.Overlooked = errors.Join(p.Overlooked, errors.New(strings.Replace(ofSheets[at], "warning: ", "", 1)))
 	}
 	p.Warnings, p.Warned = append(ofSheets, p.Warnings...), p.Warned+len(ofSheets)
 	if more := p.Warned - testset.MaxWarnings; more > 0 {
