@@ -147,6 +147,9 @@ func (f *nodeFlags) implementation(d *cli, plans []*plan.Plan) (harness.Implemen
 				}
 				return impl, nil
 			}
+			if err := refuseSetsOfAProject(plans); err != nil {
+				return impl, err
+			}
 		}
 		if impl.Command, err = launch.DefaultCommand(); err != nil {
 			return impl, &exitError{result.ExitNodes, err}

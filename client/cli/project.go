@@ -1,11 +1,14 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
 
+	"paxbank/client/harness"
+	"paxbank/client/input/plan"
 	"paxbank/client/input/project"
 	"paxbank/client/input/setting"
 	"paxbank/client/judge/result"
@@ -13,9 +16,12 @@ import (
 
 // findProject reads the paxbank.yaml of the working directory or, as git would, of the nearest directory
 // above it. It returns nil if there is none.
-func findProject() (*project.Project, error) {
+func findProject() (*project.Project, error) { return findProjectFrom(".") }
+
+// findProjectFrom is findProject for any directory.
+func findProjectFrom(start string) (*project.Project, error) {
 	var below fs.FileInfo
-	for dir := "."; ; dir = filepath.Join(dir, "..") {
+	for dir := start; ; dir = filepath.Join(dir, "..") {
 		info, err := os.Stat(dir)
 		if err != nil || os.SameFile(info, below) { // the root is its own parent
 			return nil, nil
@@ -34,6 +40,55 @@ func findProject() (*project.Project, error) {
 			return p, nil
 		}
 	}
+}
+
+// projectOfFile returns the project in which a file lies, by its path or by the target of its links, or nil.
+func projectOfFile(path string) (*project.Project, error) {
+	if path == "" {
+		return nil, nil
+	}
+	if p, err := findProjectFrom(filepath.Dir(path)); p != nil || err != nil {
+		return p, err
+	}
+	target, _ := filepath.EvalSymlinks(path) // a pipe has none
+	return findProjectFrom(filepath.Dir(cmp.Or(target, path)))
+}
+
+// refuseSetsOfAProject refuses test sets that lie in a project. They would pass on the reference server, whatever that
+// project does. Its commands are not run unasked, since the files may be somebody else's.
+func refuseSetsOfAProject(plans []*plan.Plan) error {
+	for _, p := range plans {
+		switch home, err := projectOfFile(p.Path); {
+		case err != nil:
+			return err
+		case home != nil:
+			const format = "%s lies in the project of %s: go to %s to test that project, or add --server to test the reference server"
+			return usage(format, p.Path, manifest(home), home.Dir)
+		}
+	}
+	return nil
+}
+
+// unexpectedProgram names a bank that a reader of the verdict may take for another one, or returns "". That is the
+// reference server, and the project of the working directory if the test set lies in another.
+func unexpectedProgram(bank *harness.Implementation, testSet string) string {
+	if isReference(bank) {
+		return "reference server"
+	}
+	if isNamedByFlag := bank.Source == ""; isNamedByFlag {
+		return ""
+	}
+	home, _ := projectOfFile(testSet) // it is not the one that runs, so its errors do not matter
+	if home == nil || isSameFile(home.Dir, bank.WorkDir) {
+		return ""
+	}
+	return bank.Source
+}
+
+func isSameFile(a, b string) bool {
+	first, _ := os.Stat(a) // nil is the same as no file
+	second, _ := os.Stat(b)
+	return os.SameFile(first, second)
 }
 
 // programOf returns the kind of bank that a project names. p may be nil.

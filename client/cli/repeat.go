@@ -66,5 +66,6 @@ func (c *runCommand) runRepeated(ctx context.Context, d *cli, f *testFile, impl 
 	if c.JSON {
 		return err
 	}
+	k.Program = unexpectedProgram(&impl, p.Path)
 	return errors.Join(err, k.Print(d.stdout))
 }

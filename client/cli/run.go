@@ -112,6 +112,7 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, f *testFile, impl harn
 	}
 	x.screen = report.NewScreen(x.out, p, x.opts)
 	x.screen.Quiet, x.screen.Reference = c.Quiet, isReference(&impl)
+	x.screen.Program = unexpectedProgram(&impl, p.Path)
 	x.screen.PassedEarlier, x.screen.Next = f.leftOut, next
 	x.screen.LinesAreIn(harness.Shown(p.Path))
 	if p.Generated {

@@ -230,6 +230,7 @@ func (r *runOfFiles) printFiles() {
 	if r.leftOut > 0 && verdict == result.Pass {
 		line = fmt.Sprintf("All files: the sets that ran now passed, %.1f s", took)
 	}
+	line += textfmt.InBrackets(cmp.Or(lists.Map(r.files, func(f *testFile) string { return unexpectedProgram(&r.bank, f.path) })...))
 	if others != nil {
 		line += "; not passed: " + strings.Join(others, ", ")
 	}

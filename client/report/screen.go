@@ -27,6 +27,8 @@ type Screen struct {
 	Quiet bool
 	// Reference says that the bank is the reference server, whose nodes are known to fail when they are asked to.
 	Reference bool
+	// Program names the bank in the last line, or is "".
+	Program string
 	// Shrink returns the command that shrinks a set, or "" if there is none. It may be nil.
 	Shrink func(v *result.SetVerdict) string
 	// Stopped says that the user has ended the run between two sets.
@@ -385,10 +387,10 @@ func (s *Screen) closing(run *record.Run, rv *result.RunVerdict) {
 	}
 
 	score := fmt.Sprintf("%s of %s points", points(rv.Score), points(rv.MaxScore))
-	seconds := cmp.Or(s.Waited, took).Seconds()
+	end := fmt.Sprintf("%.1f s%s", cmp.Or(s.Waited, took).Seconds(), textfmt.InBrackets(s.Program))
 	if s.PassedEarlier > 0 && plain == string(result.Pass) { // the other sets may fail by now, so the file gets no verdict
-		s.text("", 0, 2, fmt.Sprintf("%s: %s passed now (%s%s) and %d earlier, %.1f s", visible(run.TestSet, ""),
-			textfmt.Count(passed, "set"), score, withoutFaults(rv.Sets, ""), s.PassedEarlier, seconds))
+		s.text("", 0, 2, fmt.Sprintf("%s: %s passed now (%s%s) and %d earlier, %s", visible(run.TestSet, ""),
+			textfmt.Count(passed, "set"), score, withoutFaults(rv.Sets, ""), s.PassedEarlier, end))
 		return
 	}
 
@@ -396,7 +398,7 @@ func (s *Screen) closing(run *record.Run, rv *result.RunVerdict) {
 	if ran < all {
 		tally += fmt.Sprintf(", %d not run", all-ran)
 	}
-	s.text(head, used, 2, fmt.Sprintf("%s, %s, %.1f s", score, tally, seconds))
+	s.text(head, used, 2, fmt.Sprintf("%s, %s, %s", score, tally, end))
 }
 
 // PrintContinued prints what happened between two states of a set: the outcome of each further

@@ -43,6 +43,9 @@ type Campaign struct {
 	Runs         []string      `json:"runs"` // directories next to repeat.json
 	Sets         []repeatedSet `json:"sets"`
 
+	// Program names the bank in the last line of Print, or is "".
+	Program string `json:"-"`
+
 	budget Budget
 	dir    string
 	first  *harness.Result // of the first run, or nil
@@ -193,7 +196,8 @@ func (k *Campaign) Print(w io.Writer) error {
 	k.printNotPassed(w)
 	passing := slices.DeleteFunc(slices.Clone(k.Sets), func(s repeatedSet) bool { return s.Verdict != result.Pass })
 	budget := textfmt.If(k.FlakeBudget != "0", ", with --flake-budget %s", k.FlakeBudget)
-	_, err := fmt.Fprintf(w, "\n%s: %s, %d of %d sets pass%s%s\n", k.TestSet, k.Verdict, len(passing), len(k.Sets), withoutFault, budget)
+	_, err := fmt.Fprintf(w, "\n%s: %s, %d of %d sets pass%s%s%s\n", k.TestSet, k.Verdict, len(passing), len(k.Sets), withoutFault, budget,
+		textfmt.InBrackets(k.Program))
 	return err
 }
 
