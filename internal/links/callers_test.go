@@ -42,9 +42,10 @@ var callers = map[string]func(t *testing.T, address string) caller{
 	"java": func(t *testing.T, address string) caller {
 		testenv.Long(t)
 		testenv.Need(t, "java", "mvn")
+		const shortLived = "JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1" // optimising costs more than it saves
 		libraries := t.TempDir()
-		testenv.Run(t, "../../examples/starter-java", "mvn", "--quiet", "dependency:copy-dependencies", "-DoutputDirectory="+libraries)
-		return programCaller(t, "java", "-cp", filepath.Join(libraries, "*"), "testdata/Caller.java", address)
+		testenv.Run(t, "../../examples/starter-java", "env", shortLived, "mvn", "--quiet", "dependency:copy-dependencies", "-DoutputDirectory="+libraries)
+		return programCaller(t, "env", shortLived, "java", "-cp", filepath.Join(libraries, "*"), "testdata/Caller.java", address)
 	},
 }
 
