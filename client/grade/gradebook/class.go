@@ -55,12 +55,13 @@ func (c *Class) shown() []*score.Grade {
 }
 
 // ExitCode returns 0 if every submission has a final grade, whatever its score; 130
-// after an interrupt, 70 if the grader failed, and 2 if the budget was not sufficient, a review is needed, an
-// expected row is wrong, or the site has another maximum.
+// after an interrupt, 70 if the grader failed, and 2 if the budget was not sufficient, a review is needed, a score
+// of the class is outdated, an expected row is wrong, or the site has another maximum.
 func (c *Class) ExitCode() int {
 	code := result.ExitPass
 	lacksUpload := c.HasOtherMaximum() && c.Elsewhere == nil // a shard leaves the upload to the merge
-	if suite.WrongRows(c.Suite) != nil || lacksUpload {
+	hasOutdated := slices.ContainsFunc(c.All(), isOutdated)
+	if suite.WrongRows(c.Suite) != nil || lacksUpload || hasOutdated {
 		code = result.ExitUnknown
 	}
 	for _, g := range c.shown() {

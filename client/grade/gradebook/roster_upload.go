@@ -18,6 +18,9 @@ import (
 // isPresent reports whether a grade has a score that is final, and for today's files and suite.
 func isPresent(g *score.Grade) bool { return g.Score != nil && whyEarlier(g) == "" }
 
+// isOutdated reports whether a grade has a score that the upload leaves out.
+func isOutdated(g *score.Grade) bool { return g.Score != nil && !isPresent(g) }
+
 // whyEarlier says why a score is only an earlier one, or returns "".
 func whyEarlier(g *score.Grade) string {
 	if Unreplaced(g) != nil {
