@@ -104,6 +104,7 @@ func (p *Process) contain(s *Step) error {
 		e.Write, e.Ports = p.written, slices.Concat(networkPorts(), unused(s.Ports))
 		v := s.Policy.view()
 		e.Read, e.Masked = slices.Concat(resolved(v.granted), proc, []string{e.Dir}), slices.Collect(maps.Values(v.masked))
+		e.Thinned = slices.Collect(maps.Values(v.thinned))
 	}
 	switch {
 	case s.Outlet == nil:
@@ -269,11 +270,10 @@ func (m *mounts) parent(path string) {
 
 // show mounts a view from the outside in, so that the inner of two paths decides.
 func (m *mounts) show(v view) {
-	for _, link := range slices.Sorted(maps.Keys(v.links)) {
-		m.parent(link)
-		m.add("--symlink", v.links[link], link)
-	}
-	paths := slices.AppendSeq(slices.Clone(v.granted), maps.Keys(v.masked))
+	covered := map[string]string{}
+	maps.Copy(covered, v.thinned)
+	maps.Copy(covered, v.masked)
+	paths := slices.AppendSeq(slices.Clone(v.granted), maps.Keys(covered))
 	slices.Sort(paths)
 	var emptied []string
 	hides := map[string]bool{} // by mount point
@@ -282,12 +282,13 @@ func (m *mounts) show(v view) {
 		for _, mounted := hides[outer]; !mounted && outer != filepath.Dir(outer); _, mounted = hides[outer] {
 			outer = filepath.Dir(outer)
 		}
-		real, masked := v.masked[path]
+		real, masked := covered[path]
+		_, isThinned := v.thinned[path]
 		switch info, err := os.Stat(real); {
 		case !masked:
 			m.parent(path)
 			m.add("--ro-bind", path, path)
-		case err != nil || hides[outer]:
+		case err != nil || hides[outer] && !isThinned:
 			continue
 		case info.IsDir():
 			m.parent(path)
@@ -298,6 +299,10 @@ func (m *mounts) show(v view) {
 			m.add("--ro-bind", "/dev/null", path)
 		}
 		hides[path] = masked
+	}
+	for _, link := range slices.Sorted(maps.Keys(v.links)) { // some lie in emptied directories
+		m.parent(link)
+		m.add("--symlink", v.links[link], link)
 	}
 	for _, dir := range emptied {
 		m.add("--remount-ro", dir)

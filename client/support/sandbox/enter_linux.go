@@ -28,6 +28,7 @@ type entry struct {
 	Filter      bool     // bwrap has not filtered the system calls
 	Read, Write []string // all files that Landlock leaves; without Write it is not used
 	Masked      []string // in Read, and left out
+	Thinned     []string // the same, apart from the names in them
 	Ports       []uint16 // the same of TCP, to connect to
 	Outlet      int      // a port to listen on for the test driver, or 0
 	Dir         string
@@ -159,11 +160,14 @@ func (e *entry) restrict() error {
 		info, err := os.Stat(path)
 		return err == nil && !info.IsDir()
 	}
-	var read []string
+	var listed, read []string
 	for _, path := range e.Read {
-		read = append(read, without(path, e.Masked)...)
+		listed = append(listed, without(path, e.Masked)...)
+		read = append(read, without(path, slices.Concat(e.Masked, e.Thinned))...)
 	}
 	rules := []landlock.Rule{
+		// Python finds a module by listing the directory that has it, and a right holds for all that lies below.
+		landlock.PathAccess(llsys.AccessFSReadDir, slices.DeleteFunc(listed, isFile)...).IgnoreIfMissing(),
 		landlock.RODirs(slices.DeleteFunc(slices.Clone(read), isFile)...).IgnoreIfMissing(),
 		landlock.ROFiles(slices.DeleteFunc(slices.Clone(read), func(path string) bool { return !isFile(path) })...).IgnoreIfMissing(),
 		landlock.RWDirs(e.Write...).WithRefer(),

@@ -21,6 +21,7 @@ func system() finding                         { return finding{impossible, errNo
 func (p *Policy) exposed() string             { return "" }
 func (p *Policy) Shown() []string             { return nil }
 func (p *Policy) Withhold(...string) []string { return nil }
+func Prefixes() []string                      { return nil }
 func landlocked() bool                        { return false }
 func Early()                                  {}
 func Private() bool                           { return false }

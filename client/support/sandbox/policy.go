@@ -64,6 +64,9 @@ type Policy struct {
 	// Visible are further files and directories that programs may read: compilers in
 	// unusual places, for example.
 	Visible []string
+	// Only has directories of which programs get only the named entries, and what Visible or PATH has further inside.
+	// It shows nothing by itself. Without namespaces, the other entries can be listed but not read.
+	Only map[string][]string
 	// Env is KEY=VALUE in addition to PATH, HOME, LANG and TMPDIR, which is all that
 	// programs get; WorkPlace is replaced.
 	Env    []string

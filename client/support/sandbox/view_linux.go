@@ -1,6 +1,7 @@
 package sandbox
 
 import (
+	"errors"
 	"io/fs"
 	"maps"
 	"os"
@@ -56,6 +57,7 @@ func resolved(paths []string) (real []string) {
 type route struct {
 	to    string            // without symbolic links
 	links map[string]string // on the way to it, with their targets
+	isDir bool
 }
 
 // maxLinks is how many symbolic links Linux follows in one path.
@@ -80,7 +82,8 @@ func follow(path string) (r route, ok bool) {
 		}
 		rest = append(strings.Split(target, "/"), rest...)
 	}
-	_, err := os.Stat(r.to)
+	info, err := os.Stat(r.to)
+	r.isDir = err == nil && info.IsDir()
 	return r, err == nil
 }
 
@@ -138,10 +141,11 @@ type view struct {
 	granted []string          // by their names in a sandbox
 	links   map[string]string // that lead to them and are not in one of them
 	masked  map[string]string // hidden paths inside of granted ones, by their names in a sandbox
+	thinned map[string]string // the same of the directories of Only
 }
 
 func (p *Policy) view() view {
-	v := view{links: map[string]string{}, masked: map[string]string{}}
+	v := view{links: map[string]string{}, masked: map[string]string{}, thinned: map[string]string{}}
 	for _, pattern := range systemFiles {
 		found, _ := filepath.Glob(pattern) // the patterns are well-formed
 		for _, path := range found {
@@ -154,9 +158,16 @@ func (p *Policy) view() view {
 	}
 	hidden := resolved(p.Hidden)
 	private := slices.Concat(hidden, resolved(p.Withheld))
+	only := map[string][]string{}
+	for dir, names := range p.Only {
+		if real, err := filepath.EvalSymlinks(dir); err == nil && !withinAny(real, hidden) {
+			only[real] = names
+		}
+	}
 	for _, r := range routes() {
 		maps.Copy(v.links, r.links)
-		if withinAny(r.to, v.granted) || withinAny(r.to, hidden) {
+		isOfPackage := !r.isDir && isLeftOut(r.to, only)
+		if withinAny(r.to, v.granted) && !isLeftOut(r.to, only) || withinAny(r.to, hidden) || isOfPackage {
 			continue
 		}
 		v.granted = append(v.granted, installation(r.to, private)...)
@@ -164,13 +175,16 @@ func (p *Policy) view() view {
 	for _, path := range p.Visible {
 		v.grant(path, private)
 	}
-	maps.DeleteFunc(v.links, func(link, _ string) bool {
-		return withinAny(link, v.granted) || slices.ContainsFunc(v.granted, func(path string) bool { return within(path, link) })
-	})
 	named := resolved(p.Visible)
 	logins, again := hideLogins(v.filesWithLogins(), private)
 	private = append(private, logins...)
 	slices.Sort(private)
+	kept := v.thin(only, private)
+	maps.DeleteFunc(v.links, func(link, _ string) bool {
+		_, isEmptied := v.thinned[filepath.Dir(link)]
+		isMounted := withinAny(link, v.granted) && !isEmptied
+		return isMounted || slices.ContainsFunc(v.granted, func(path string) bool { return within(path, link) })
+	})
 	for _, dir := range v.granted {
 		real, err := filepath.EvalSymlinks(dir)
 		inner := map[string]bool{} // a class of a thousand takes one mask, that of its folder
@@ -190,7 +204,49 @@ func (p *Policy) view() view {
 			}
 		}
 	}
+	v.granted = append(v.granted, kept...)
 	return v
+}
+
+// isLeftOut reports whether a path is, or lies below, an entry that its directory does not keep.
+func isLeftOut(path string, only map[string][]string) bool {
+	for ; path != filepath.Dir(path); path = filepath.Dir(path) {
+		if names, isThinned := only[filepath.Dir(path)]; isThinned && !slices.Contains(names, filepath.Base(path)) {
+			return true
+		}
+	}
+	return false
+}
+
+// thin empties the directories of only wherever the view has them. It puts their links back, and returns the other
+// entries that stay. What is private does not come back.
+func (v *view) thin(only map[string][]string, private []string) (kept []string) {
+	for _, top := range v.granted {
+		real, err := filepath.EvalSymlinks(top)
+		if err != nil {
+			continue
+		}
+		isMasked := func(path string) bool {
+			return slices.ContainsFunc(private, func(p string) bool { return within(path, p) && within(p, real) })
+		}
+		for dir, names := range only {
+			if !within(dir, real) || isMasked(dir) || isLeftOut(dir, only) && !isLeftOut(real, only) {
+				continue
+			}
+			at := filepath.Join(top, dir[len(real):])
+			v.thinned[at] = dir
+			for _, name := range names {
+				entry := filepath.Join(dir, name)
+				switch target, err := os.Readlink(entry); {
+				case err == nil:
+					v.links[filepath.Join(at, name)] = target
+				case !errors.Is(err, fs.ErrNotExist) && !isMasked(entry):
+					kept = append(kept, filepath.Join(at, name))
+				}
+			}
+		}
+	}
+	return kept
 }
 
 // grant adds a path that the user has named. Nothing can be mounted on a symbolic link, so the view gets the links on
@@ -235,8 +291,27 @@ func installation(path string, private []string) []string {
 }
 
 // Shown returns the directories and files that programs may read besides their own, apart from
-// what is hidden or withheld in them.
-func (p *Policy) Shown() []string { return p.view().granted }
+// what is hidden, withheld or left out in them.
+func (p *Policy) Shown() []string {
+	whole := *p
+	whole.Only = nil
+	return whole.view().granted
+}
+
+// Prefixes returns the directories in which software is installed that every sandbox shows.
+func Prefixes() []string {
+	prefixes, _ := filepath.Glob("/usr/local/*") // the pattern is well-formed
+	prefixes = append(prefixes, "/usr", "/usr/local")
+	for _, r := range routes() {
+		bin := r.to
+		if !r.isDir {
+			bin = filepath.Dir(bin)
+		}
+		prefixes = append(prefixes, filepath.Dir(bin))
+	}
+	slices.Sort(prefixes)
+	return slices.Compact(prefixes)
+}
 
 // needed returns a withheld directory that programs cannot do without, or "".
 func (p *Policy) needed() string {

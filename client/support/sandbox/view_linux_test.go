@@ -83,3 +83,26 @@ func TestLoginsOfAnInstallationAreHidden(t *testing.T) {
 		t.Errorf("it printed:\n%s", text)
 	}
 }
+
+func TestOnlyTheNamedEntriesStay(t *testing.T) {
+	s, dir := prefixScene(t, map[string]string{
+		"bin/tool": "1", "lib/own": "2", "lib/site/pip/main": "3", "lib/site/named": "4", "envs/a/bin/tool": "5",
+		"lib/site/solution": canary, "lib/site/pip/withheld": canary, "lib/other/bin/solution": canary, "envs/b/solution": canary, "links/README": "",
+	})
+	link(t, "own", dir+"/lib/alias")
+	link(t, "../lib/other/bin/solution", dir+"/links/solution")
+	t.Setenv("PATH", os.Getenv("PATH")+":"+dir+"/links:"+dir+"/envs/a/bin")
+	s.policy.Visible = []string{dir, dir + "/lib/site/named"}
+	s.policy.Withheld = []string{dir + "/lib/site/pip/withheld"}
+	s.policy.Only = map[string][]string{dir: {"bin", "lib", "links"}, dir + "/lib": {"own", "alias", "site", "gone"}, dir + "/lib/site": {"pip"}}
+
+	_, text := s.shell(t, "cd "+dir+"; cat bin/tool lib/alias lib/site/pip/main lib/site/named envs/a/bin/tool; ls -d lib/own; ls bin; "+
+		"cat lib/site/solution lib/site/pip/withheld links/solution envs/b/solution")
+	if !strings.HasPrefix(text, "12345lib/own\ntool\n") || strings.Contains(text, canary) {
+		t.Errorf("it printed:\n%s", text)
+	}
+	s.policy.Withheld = nil
+	if _, text := s.shell(t, "ls "+dir+"/lib/site"); !strings.Contains(text, "pip\n") {
+		t.Errorf("an interpreter cannot list what stays: %s", text)
+	}
+}
