@@ -256,8 +256,8 @@ func (g *grader) open() (lockFile *os.File, err error) {
 	if err := disk.MakeDir(filepath.Join(g.Dir, "submissions")); err != nil {
 		return nil, fmt.Errorf("the class directory %s cannot be created: %w", g.Dir, disk.Reason(err))
 	}
-	if err := cmp.Or(disk.CloseToOthers(g.classDir), disk.CloseToOthers(g.Dir)); err != nil {
-		g.Note("warning: other users can read this class, and only its owner can close it: chmod o= %s", disk.Shown(g.classDir))
+	if err := g.closeClass(); err != nil {
+		return nil, err
 	}
 	if g.rules, err = fingerprint.Read(g.Suite); err != nil {
 		return nil, err
@@ -273,6 +273,21 @@ func (g *grader) open() (lockFile *os.File, err error) {
 		return nil, err
 	}
 	return lockFile, nil
+}
+
+// closeClass makes the class no more open than its suite and test sets, of which it gets copies, and closes it to the
+// users outside its group.
+func (g *grader) closeClass() error {
+	sources := g.Suite.Files()
+	if cmp.Or(userfile.RestrictTo(g.classDir, sources...), userfile.RestrictTo(g.Dir, sources...)) != nil {
+		const format = "%s is open to users who cannot read the suite or a test set, and only its owner can close it: " +
+			"let its group read these files, or choose other --results"
+		return fmt.Errorf(format, disk.Shown(g.classDir))
+	}
+	if cmp.Or(disk.CloseToOthers(g.classDir), disk.CloseToOthers(g.Dir)) != nil {
+		g.Note("warning: other users can read this class, and only its owner can close it: chmod o= %s", disk.Shown(g.classDir))
+	}
+	return nil
 }
 
 // class grades all submissions. It keeps the files of the class up to date meanwhile.

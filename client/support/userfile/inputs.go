@@ -26,7 +26,7 @@ type inputs struct {
 func NoteInput(path string) { process.note(path) }
 
 // WriteForStaff opens what this process writes to the user's group and to nobody else, whatever it reads. Colleagues
-// share a class, although one of them may keep the roster in a private folder.
+// share a class, although one of them may keep the roster in a private folder. RestrictTo closes the class as a whole.
 func WriteForStaff() {
 	process.mu.Lock()
 	defer process.mu.Unlock()
@@ -41,6 +41,11 @@ func MakeDir(dir string) error { return process.makeDir(dir) }
 
 // Restrict closes a directory that exists to those who cannot read the inputs.
 func Restrict(dir string) error { return restrict(dir, process.audience) }
+
+// RestrictTo is Restrict for a directory that is made from only some of the inputs.
+func RestrictTo(dir string, sources ...string) error {
+	return restrict(dir, func(dir string, group int) fs.FileMode { return audience(dir, group, sources...) })
+}
 
 // RestrictMade is Restrict for the directories of MakeDir. A sandbox without namespaces opens the way through them
 // while its programs run.
