@@ -4,7 +4,7 @@ import "paxbank/client/grade"
 
 // rosterFlags are the flags of the command grade that fill in a roster.
 type rosterFlags struct {
-	Roster       string `placeholder:"FILE.csv" help:"Fill the scores into this table from a course site, and write it beside the gradebook: whole as roster.csv, and for the upload as upload.csv. Later gradings keep both up to date."`
+	Roster       string `placeholder:"FILE.csv" help:"Fill the scores into this table from a course site, and write them beside the gradebook as upload.csv. Later gradings keep that up to date."`
 	RosterKey    string `default:"ID" placeholder:"COLUMN" help:"Column of the roster that the submissions are named after (default: ID). A site's own export and download need none."`
 	RosterColumn string `placeholder:"COLUMN" help:"Column of the roster for the scores; it is added if necessary. Default: the name of the suite, or Grade in Moodle's worksheet."`
 }

@@ -296,7 +296,7 @@ func (g *grader) class(ctx context.Context) (*gradebook.Class, error) {
 	if g.shard != nil {
 		c.Elsewhere = g.shard.Identities
 	}
-	err := c.OpenRoster(g.roster, g.Note)
+	err := c.OpenRoster(g.roster)
 	if err != nil {
 		return nil, err
 	}

@@ -63,7 +63,7 @@ func (k *moodleCourse) gradeAndUpload(download, worksheet string, bonus float64)
 		t.Fatal(err)
 	}
 	c := &gradebook.Class{Suite: o.Suite, Dir: o.Dir, Others: store.All(o.Dir)}
-	if err := c.OpenRoster(o.roster, t.Logf); err != nil {
+	if err := c.OpenRoster(o.roster); err != nil {
 		t.Fatal(err)
 	}
 	writeReports(t, c, gradetest.Files{report.HTMLFile: "SCORE"})

@@ -141,24 +141,24 @@ func TestRosterFollowsTheClass(t *testing.T) {
 	expect := func(c *gradebook.Class, roster, printed string) {
 		t.Helper()
 		var out strings.Builder
-		if got := testenv.ReadFile(t, c.Dir, gradebook.RosterFile); got != roster || c.PrintRoster(&out) != nil || !strings.Contains(out.String(), printed) {
+		if got := testenv.ReadFile(t, c.Dir, gradebook.UploadFile); got != roster || c.PrintRoster(&out) != nil || !strings.Contains(out.String(), printed) {
 			t.Errorf("%q, want %q; want %q in%s", got, roster, printed, &out)
 		}
 	}
-	expect(k.grade(t.Context(), o), "Login,Lab\nann,0\nokafor,\n", "to confirm: r_okafor for okafor")
+	expect(k.grade(t.Context(), o), "Login,Lab\nann,0\n", "to confirm: r_okafor for okafor")
 
 	confirmed := strings.Replace(testenv.ReadFile(t, o.Dir, gradebook.ConfirmedFile), `# "r_okafor"`, `"r_okafor"`, 1)
-	gradetest.Write(t, o.Dir, gradetest.Files{gradebook.ConfirmedFile: confirmed, gradebook.RosterFile: "edited"})
+	gradetest.Write(t, o.Dir, gradetest.Files{gradebook.ConfirmedFile: confirmed, gradebook.MatchesFile: "edited"})
 	gradetest.Write(t, k.dir, gradetest.Files{"scores.yaml": "r_okafor: {score: 7, reason: shown}"})
 	var notes []string
 	again := k.options()
 	again.Note = func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
 	expect(k.grade(t.Context(), again), "Login,Lab\nann,0\nokafor,7\n", "Roster with 2 of 2")
-	if said := strings.Join(notes, "\n"); !strings.Contains(said, "kept as roster.1.csv") {
+	if said := strings.Join(notes, "\n"); !strings.Contains(said, "kept as roster-matches.1.csv") {
 		t.Errorf("it said %q", said)
 	}
 	expect(k.collect(), "Login,Lab\nann,0\nokafor,7\n", "Roster with 2 of 2")
-	if testenv.ReadFile(t, o.Dir, gradebook.ConfirmedFile) != confirmed || testenv.ReadFile(t, o.Dir, "roster.1.csv") != "edited" {
+	if testenv.ReadFile(t, o.Dir, gradebook.ConfirmedFile) != confirmed || testenv.ReadFile(t, o.Dir, "roster-matches.1.csv") != "edited" {
 		t.Error("what staff wrote was changed")
 	}
 

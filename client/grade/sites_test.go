@@ -271,7 +271,13 @@ func (site site) check(t *testing.T, r *rand.Rand, language int, pages gradetest
 			submissions += min(len(own), 1)
 		}
 	}
-	o := Options{Suite: bareSuite(), Dir: filepath.Join(dir, "class")}
+	// With another maximum than the sites' there would be no upload.
+	gradetest.Write(t, dir, gradetest.Files{"suite.yaml": "name: Lab 3\nsections: [{testset: a.csv, points: 200}]\n", "a.csv": "1,(1)\n"})
+	tests, err := suite.Read(filepath.Join(dir, "suite.yaml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := Options{Suite: tests, Dir: filepath.Join(dir, "class")}
 	gradetest.Write(t, filepath.Join(dir, "unpacked"), files)
 	gradetest.Write(t, dir, gradetest.Files{"download.zip": testenv.Zip(t, files), "again.tar.gz": testenv.TarGz(t, files)})
 	parts, _ := filepath.Glob(filepath.Join(dir, "unpacked", "*"))
@@ -312,20 +318,30 @@ func (site site) check(t *testing.T, r *rand.Rand, language int, pages gradetest
 	if err := c.Write(); err != nil {
 		t.Fatal(err)
 	}
-	got, err := csv.NewReader(strings.NewReader(testenv.ReadFile(t, o.Dir, gradebook.RosterFile))).ReadAll()
-	if err != nil || !slices.Equal(got[0], header) || len(c.Others) != submissions {
+	got, err := csv.NewReader(strings.NewReader(testenv.ReadFile(t, o.Dir, gradebook.UploadFile))).ReadAll()
+	if err != nil || !slices.Contains(got[0], header[column]) || len(c.Others) != submissions {
 		t.Fatalf("%d submissions, want %d; header %q; %v", len(c.Others), submissions, got[0], err)
 	}
+	uploaded := func(row []string) (cells []string) {
+		for _, heading := range got[0] {
+			cells = append(cells, strings.TrimSpace(row[slices.Index(header, heading)]))
+		}
+		return cells
+	}
+	var want [][]string
+	for _, row := range export[:len(export)-len(enrolled)] {
+		want = append(want, uploaded(row))
+	}
 	scores := map[*student]int{}
-	for i, s := range enrolled {
-		at := len(got) - len(enrolled) + i
-		want := slices.Clone(export[at])
+	for _, s := range enrolled {
 		if scores[s] = site.scoreOf(s, enrolled, teams); scores[s] > 0 {
-			want[column] = strconv.Itoa(scores[s])
+			row := site.row(s, language == 1)
+			row[column] = strconv.Itoa(scores[s])
+			want = append(want, uploaded(row))
 		}
-		if !slices.Equal(got[at], want) {
-			t.Errorf("%q, want %q", got[at], want)
-		}
+	}
+	if !slices.EqualFunc(got, want, slices.Equal) {
+		t.Errorf("%q, want %q", got, want)
 	}
 	writeReports(t, c, pages)
 	site.checkReports(t, c, files, students, scores)

@@ -18,6 +18,7 @@ import (
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/support/textfmt"
+	"paxbank/client/support/userfile"
 )
 
 // Files of a class, in its directory.
@@ -44,7 +45,17 @@ func (c *Class) Write() error {
 }
 
 // Withdraw removes the files that staff pass on. Write brings back the upload, and Finish all of them.
-func (c *Class) Withdraw() error { return c.replacePresent(nil, UploadFile, ReportsFile, WorkbookFile) }
+func (c *Class) Withdraw() error {
+	names := []string{UploadFile, ReportsFile, WorkbookFile}
+	// Its scores would grow old unnoticed. Staff may also keep their own export under that name.
+	if text, _ := os.ReadFile(filepath.Join(c.Dir, formerRosterFile)); userfile.ReadWritten(c.Dir).Has(formerRosterFile, text) {
+		names = append(names, formerRosterFile)
+	}
+	return c.replacePresent(nil, names...)
+}
+
+// formerRosterFile has the whole export with the scores in a class of a release up to 0.14.0.
+const formerRosterFile = "roster.csv"
 
 const suspended = "A score has changed and this file is not yet written anew. If it stays so: run paxbank grade again.\n"
 
@@ -54,7 +65,7 @@ func (c *Class) Suspend() error {
 	if err := c.Withdraw(); err != nil {
 		return err
 	}
-	return c.replacePresent(disk.Writing([]byte(suspended)), GradebookFile, ClassPageFile, LeaderboardFile, RosterFile, MatchesFile)
+	return c.replacePresent(disk.Writing([]byte(suspended)), GradebookFile, ClassPageFile, LeaderboardFile, MatchesFile)
 }
 
 // replacePresent gives those of some files that exist a content, or removes them if it is nil.

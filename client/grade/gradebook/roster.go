@@ -19,13 +19,11 @@ import (
 	"paxbank/client/input/legacy"
 	"paxbank/client/input/plan"
 	"paxbank/client/support/textfmt"
-	"paxbank/client/support/userfile"
 	"paxbank/internal/textfile"
 )
 
 // Files of a class that has a roster.
 const (
-	RosterFile    = "roster.csv"
 	UploadFile    = "upload.csv"
 	MatchesFile   = "roster-matches.csv"
 	ConfirmedFile = "roster-confirmed.yaml"
@@ -73,7 +71,7 @@ func (r *Roster) parse(s *suite.Suite) (*roster.Roster, error) {
 }
 
 // OpenRoster takes the roster that was given, or else the one that the class has, if any.
-func (c *Class) OpenRoster(r *Roster, note func(format string, args ...any)) error {
+func (c *Class) OpenRoster(r *Roster) error {
 	stored, path := &Roster{}, filepath.Join(c.Dir, rosterStateFile)
 	data, err := os.ReadFile(path)
 	if err == nil {
@@ -92,13 +90,10 @@ func (c *Class) OpenRoster(r *Roster, note func(format string, args ...any)) err
 			const format = "the roster of this class is not UTF-8, and is read as Windows-1252; if names are garbled, save %s as CSV UTF-8 and name it with --roster"
 			r.notes = append(r.notes, fmt.Sprintf(format, disk.Shown(r.Export)))
 		}
-		if now, err := plan.ReadFile(r.Export, roster.MaxBytes); err == nil && !bytes.Equal(now, r.data) && !userfile.ReadWritten(c.Dir).Has(RosterFile, now) {
+		if now, err := plan.ReadFile(r.Export, roster.MaxBytes); err == nil && !bytes.Equal(now, r.data) {
 			r.notes = append(r.notes, fmt.Sprintf("%s has changed, and is not read again unless --roster names it", disk.Shown(r.Export)))
 		}
 	default:
-		if _, err := os.Stat(filepath.Join(c.Dir, RosterFile)); err == nil {
-			note("%s may be out of date: name the export with --roster once more, and it is kept up to date", disk.Shown(disk.Abs(filepath.Join(c.Dir, RosterFile))))
-		}
 		return nil
 	}
 	if r.Given = stored.Given; r.Given == nil {
@@ -117,7 +112,7 @@ func (c *Class) fillRoster() (files []disk.Output, err error) {
 		return nil, nil
 	}
 	if r.filled, err = r.parse(c.Suite); err != nil {
-		return []disk.Output{{Name: RosterFile}, {Name: UploadFile}}, err
+		return []disk.Output{{Name: UploadFile}}, err
 	}
 	r.filled.Replaceable = r.replaceable()
 	r.matches = r.filled.Fill(c.forRoster(), roster.Attempts(c.Suite.Attempts), r.confirmations)
@@ -130,7 +125,7 @@ func (c *Class) fillRoster() (files []disk.Output, err error) {
 		r.noteGiven()
 	}
 	err = disk.Replace(filepath.Join(c.Dir, rosterStateFile), disk.Private, func(w io.Writer) error { return json.NewEncoder(w).Encode(r) })
-	return []disk.Output{{Name: RosterFile, Write: r.filled.Write}, {Name: MatchesFile, Write: r.writeMatches}, upload}, err
+	return []disk.Output{{Name: MatchesFile, Write: r.writeMatches}, upload}, err
 }
 
 // ResolveNames applies the overrides that name a student as the roster does to the student's submissions.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/grade/disk"
 	"paxbank/client/grade/score"
 	"paxbank/client/grade/suite"
 	"paxbank/internal/testenv"
@@ -26,7 +27,7 @@ func upload(t *testing.T, dir, export string, points float64) string {
 	c := &Class{Suite: s, Dir: dir, Grades: []*score.Grade{{Submission: "ann", Status: score.Graded, Score: &points, Sections: []score.SectionResult{section}}}}
 	r, err := ReadRoster(s, filepath.Join(dir, "export.csv"), "", "")
 	if err == nil {
-		err = c.OpenRoster(r, t.Logf)
+		err = c.OpenRoster(r)
 	}
 	if err == nil {
 		err = c.Finish()
@@ -85,6 +86,28 @@ func TestNoUploadForAnotherMaximum(t *testing.T) {
 	for _, step := range [][2]string{{"100", "80"}, {"50", "no file"}, {"100", "80"}} {
 		if got := upload(t, dir, "ID,Lab ("+step[0]+" pts)\nann,\n", 80); got != step[1] {
 			t.Errorf("out of %s: %q", step[0], got)
+		}
+	}
+}
+
+func TestOnlyTheUploadHasScores(t *testing.T) {
+	const export = "ID,Lab 2,Lab\nann,80,\n"
+	for _, byPaxbank := range []bool{true, false} {
+		dir := t.TempDir()
+		if byPaxbank {
+			if _, err := disk.Publish(dir, disk.Output{Name: formerRosterFile, Write: disk.Writing([]byte(export))}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		testenv.WriteFiles(t, dir, map[string]string{formerRosterFile: export})
+		if err := (&Class{Dir: dir}).Withdraw(); err != nil {
+			t.Fatal(err)
+		}
+
+		upload(t, dir, export, 90)
+		text, err := os.ReadFile(filepath.Join(dir, formerRosterFile))
+		if byPaxbank && err == nil || !byPaxbank && string(text) != export {
+			t.Errorf("written by paxbank: %t; %s has %q", byPaxbank, formerRosterFile, text)
 		}
 	}
 }

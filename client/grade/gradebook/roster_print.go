@@ -26,12 +26,12 @@ func (c *Class) PrintRoster(w io.Writer) error {
 			filled[m.Submission] = true
 		}
 	}
-	text := fmt.Sprintf("\nRoster with %d of %d submissions: %s\n", len(filled), len(c.All()), disk.Shown(disk.Abs(filepath.Join(c.Dir, RosterFile))))
+	text := fmt.Sprintf("\nRoster with %d of %d submissions: %s\n", len(filled), len(c.All()), disk.Shown(disk.Abs(filepath.Join(c.Dir, MatchesFile))))
 	lines := slices.Concat(c.aboutColumn(), c.aboutMaximum(), c.notTaken(), r.notes, r.findings(c.byName()))
 	for _, line := range lines {
 		text += "  " + textfmt.OneLine(line) + "\n"
 	}
-	text += "Beside it, " + MatchesFile + " has every row with its submission and the reason.\n"
+	text += MatchesFile + " has every row with its submission and the reason.\n"
 	if slices.ContainsFunc(r.matches, func(m roster.Match) bool {
 		return m.Doubt || m.Status == roster.Proposed || m.Status == roster.Invalid || m.Status == roster.NoRow
 	}) {

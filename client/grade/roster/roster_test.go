@@ -163,13 +163,13 @@ func TestColumns(t *testing.T) {
 
 func TestCells(t *testing.T) {
 	for in, want := range map[string]string{
-		"ID,Lab 3,x\r\na,,\"\"\"Al\"\"\"\r\nb,EX,\r\nc,3,\r\nd,4,\r\n":            "ID,Lab 3,x\r\na,7.5,\"\"\"Al\"\"\"\r\nb,EX,\r\nc,3,\r\nd,4,\r\n" + "[filled left as it was no score yet no submission]",
-		"\ufeffTitle\nid;x\nA;Müller\n":                                           "\ufeffTitle\nid;x;Lab 3\nA;Müller;7,5\n[filled]",
+		"ID,Lab 3,x\r\na,,\"\"\"Al\"\"\"\r\nb,EX,\r\nc,3,\r\nd,4,\r\n":            "ID,Lab 3\r\na,7.5\r\n[filled left as it was no score yet no submission]",
+		"\ufeffTitle\nid;x\nA;Müller\n":                                           "\ufeffTitle\nid;Lab 3\nA;7,5\n[filled]",
 		"ID,Lab 3\na,\"9,50\"\nb,-\n":                                             "ID,Lab 3\na,\"7,5\"\nb,0\n[replaced filled]",
-		"ID,Lab 3\na,85\nb,Needs Grading(9.50)\n":                                 "ID,Lab 3\na,85\nb,Needs Grading(9.50)\n[left as it was left as it was]",
+		"ID,Lab 3\na,85\nb,Needs Grading(9.50)\n":                                 "ID,Lab 3\n[left as it was left as it was]",
 		"ID;Lab 3\na;7.50\nb;Needs Grading(85.00)\n":                              "ID;Lab 3\na;7.5\nb;0\n[filled replaced]",
 		"Nom,Prénom,Compte,Lab 3 [Points : 9] |1\nA,B,a,À noter\nC,D,b,À noter\n": "Nom,Prénom,Compte,Lab 3 [Points : 9] |1\nA,B,a,7.5\nC,D,b,0\n[replaced replaced]",
-		"Username,Lab 3 [Total Pts: 9] |1\na,Exempt\nb,Exempt\n":                  "Username,Lab 3 [Total Pts: 9] |1\na,Exempt\nb,Exempt\n[left as it was left as it was]",
+		"Username,Lab 3 [Total Pts: 9] |1\na,Exempt\nb,Exempt\n":                  "Username,Lab 3 [Total Pts: 9] |1\n[left as it was left as it was]",
 	} {
 		r, err := Parse("r.csv", []byte(in), Options{Key: DefaultKey, Column: "Lab 3"})
 		if err != nil {
@@ -183,7 +183,7 @@ func TestCells(t *testing.T) {
 			}
 		}
 		var out strings.Builder
-		if err := r.Write(&out); err != nil || out.String()+fmt.Sprint(statuses) != want {
+		if err := r.WriteUpload(&out); err != nil || out.String()+fmt.Sprint(statuses) != want {
 			t.Errorf("%q %v, %v\nwant %q", &out, statuses, err, want)
 		}
 	}
@@ -214,7 +214,7 @@ func FuzzFill(f *testing.F) {
 		}
 		all := class("", file)
 		isListed := func(m Match) bool { return m.Submission == all[0].Name }
-		if !slices.ContainsFunc(r.Fill(all, Latest, nil), isListed) || r.Write(io.Discard) != nil {
+		if !slices.ContainsFunc(r.Fill(all, Latest, nil), isListed) || r.WriteUpload(io.Discard) != nil {
 			t.Error("the submission is not listed, or the roster is not written")
 		}
 	})

@@ -30,18 +30,6 @@ func (r *Roster) blankRows(data []byte) map[int][]string {
 	return blanks
 }
 
-// Write writes the whole roster in UTF-8, with the delimiter, line endings and empty rows that it had.
-func (r *Roster) Write(w io.Writer) error {
-	return r.writeTable(w, rune(r.delimiter), func(int) bool { return true }, nil)
-}
-
-// WriteUpload is Write with only the scores of Fill, and what the site needs to take them. Any other cell would bring
-// back the state of the export, and an empty one may erase a grade.
-func (r *Roster) WriteUpload(w io.Writer) error {
-	leading := r.leadingColumns()
-	return r.writeTable(w, r.uploadDelimiter(), func(column int) bool { return r.isUploaded(column, leading) }, r.unscored)
-}
-
 // uploadDelimiter returns a delimiter that the site reads. Only Blackboard exports tabs. In the export of another site
 // they come from a spreadsheet's "Unicode text".
 func (r *Roster) uploadDelimiter() rune {
@@ -88,10 +76,13 @@ func (r *Roster) leadingColumns() int {
 	return 0
 }
 
-func (r *Roster) writeTable(w io.Writer, delimiter rune, keep func(column int) bool, leftOutRows map[int]bool) error {
+// WriteUpload writes the scores of Fill and what the site needs to take them, in UTF-8, with the line endings and empty
+// rows of the export. Any other cell would bring back the state of the export, and an empty one may erase a grade.
+func (r *Roster) WriteUpload(w io.Writer) error {
+	leading, delimiter := r.leadingColumns(), r.uploadDelimiter()
 	var columns []int
 	for column := range r.roles {
-		if keep(column) {
+		if r.isUploaded(column, leading) {
 			columns = append(columns, column)
 		}
 	}
@@ -103,7 +94,7 @@ func (r *Roster) writeTable(w io.Writer, delimiter rune, keep func(column int) b
 	out.Comma, out.UseCRLF = delimiter, r.crlf
 	for i, row := range r.rows {
 		r.writeBlanks(&text, delimiter, i, len(columns))
-		if leftOutRows[i] {
+		if r.unscored[i] {
 			continue
 		}
 		if i >= r.header {

@@ -2,20 +2,18 @@ package roster
 
 import (
 	"cmp"
-	"errors"
 	"strings"
 	"testing"
 )
 
 func TestWhatIsWritten(t *testing.T) {
-	for name, c := range map[string]struct{ export, column, whole, upload string }{
+	for name, c := range map[string]struct{ export, column, upload string }{
 		"Canvas keeps its columns up to Section": {
 			export: "Student,ID,SIS Login ID,Section,Notes,Lab 2 (7),Lab 3 (8),Final Score\nPoints Possible,,,,,5,10,(read only)\nAnn,41,alee,A,x,\"4,50\",,90\nBo,42,bwu,A,,,3,9\n",
 			upload: "Student,ID,SIS Login ID,Section,Lab 3 (8)\nPoints Possible,,,,10\nAnn,41,alee,A,\"7,5\"\n",
 		},
 		"Canvas reads no tabs": {
 			export: "Student\tID\tSIS Login ID\tSection\tLab 3 (8)\n\t\t\t\t\nLee, Ann\t41\talee\tA\t\n",
-			whole:  "Student\tID\tSIS Login ID\tSection\tLab 3 (8)\n\t\t\t\t\nLee, Ann\t41\talee\tA\t7.5\n",
 			upload: "Student,ID,SIS Login ID,Section,Lab 3 (8)\n,,,,\n\"Lee, Ann\",41,alee,A,7.5\n",
 		},
 		"nor does Moodle": {
@@ -27,11 +25,10 @@ func TestWhatIsWritten(t *testing.T) {
 			upload: "Last Name\tFirst Name\tUsername\tLab 3 [Total Pts: 10 Score] |5\nLee\tAnn\talee\t7.5\n",
 		},
 		"a semicolon with decimal points": {
-			export: "Login;Lab 2\nalee;4.5\n", whole: "Login;Lab 2;Lab 3\nalee;4.5;7.5\n", upload: "Login;Lab 3\nalee;7.5\n",
+			export: "Login;Lab 2\nalee;4.5\n", upload: "Login;Lab 3\nalee;7.5\n",
 		},
 		"empty rows stay": {
 			export: "Lab 3,TYPE\r\n\"\"\r\nDisplay ID,ID,Last Name,grade,late\r\n,,,,\r\nalee,alee,\"Lee\r\n\r\nx\",,no\r\n\r\n", column: "grade",
-			whole:  "Lab 3,TYPE\r\n\"\"\r\nDisplay ID,ID,Last Name,grade,late\r\n,,,,\r\nalee,alee,\"Lee\r\n\r\nx\",7.5,no\r\n\r\n",
 			upload: "Lab 3,TYPE\r\n\"\"\r\nDisplay ID,ID,Last Name,grade\r\n,,,\r\nalee,alee,\"Lee\r\n\r\nx\",7.5\r\n\r\n",
 		},
 		"Brightspace keeps its last column": {
@@ -61,12 +58,12 @@ func TestWhatIsWritten(t *testing.T) {
 		}
 		r.Replaceable = map[string][]string{"alee": {"4"}}
 		r.Fill([]Submission{{Name: "alee", Score: "7.5"}}, Latest, nil)
-		var whole, upload strings.Builder
-		if err := errors.Join(r.Write(&whole), r.WriteUpload(&upload)); err != nil {
+		var upload strings.Builder
+		if err := r.WriteUpload(&upload); err != nil {
 			t.Fatal(err)
 		}
-		if upload.String() != c.upload || c.whole != "" && whole.String() != c.whole {
-			t.Errorf("%s:\n%q\n%q", name, &whole, &upload)
+		if upload.String() != c.upload {
+			t.Errorf("%s:\n%q", name, &upload)
 		}
 	}
 }
