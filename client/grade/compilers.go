@@ -18,15 +18,17 @@ type compilers struct {
 
 // findCompilers takes the compilers from the shell, unless the suite chooses them by its variables.
 func (g *grader) findCompilers() compilers {
-	shell := &toolchain.Shell{}
-	if !g.Suite.SetsEnv("PATH") {
+	var shell *toolchain.Shell
+	if g.Suite.SetsEnv("PATH") {
+		shell = toolchain.System()
+	} else {
 		shell = g.findShell(context.Background(), g.neutralDir())
 	}
 	if g.Suite.SetsEnv("JAVA_HOME") {
 		shell = shell.Without(toolchain.Named("java"))
 	}
 	ask := func(l *toolchain.Language) string { return g.askVersion(l, g.policy(), g.scratch) }
-	return compilers{shell.Access(g.Suite.Versions), toolchain.NewVersions(shell, g.Suite.Versions, ask)}
+	return compilers{shell.Access(g.Suite.Versions, g.Suite.Tools), toolchain.NewVersions(shell, g.Suite.Versions, ask)}
 }
 
 // neutralDir returns the directory in which version managers choose the compilers: that of the suite, where staff may

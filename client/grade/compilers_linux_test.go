@@ -91,3 +91,58 @@ func TestVersionManagersDoNotRunInASubmission(t *testing.T) {
 		}
 	}
 }
+
+func TestAnotherVersionThanTheSuitesCostsNoPoint(t *testing.T) {
+	testenv.System(t)
+	for _, c := range []struct {
+		start, attempt string
+		want           float64
+	}{
+		{"python3", "ppp", 3}, {"python3", "ppf", -1}, {"python3.15", "ppf", 2}, {"~/bin/python3", "ppf", -1},
+	} {
+		k := newPlayed(t)
+		k.addToSuite("versions: {python: 3.15}")
+		start := strings.Replace(c.start, "~", k.dir, 1)
+		gradetest.Write(t, k.submissions[0], gradetest.Files{"paxbank.yaml": "node: " + start + " bank.py {id} {listen} {data}\n"})
+		for name, version := range map[string]string{"python3": "3.11.2", "python3.15": "3.15.1"} {
+			gradetest.Write(t, k.dir, gradetest.Files{"bin/" + name: "#!/bin/sh\necho Python " + version + "\n"})
+		}
+		testenv.Run(t, k.dir, "chmod", "-R", "+x", "bin")
+		t.Setenv("PATH", filepath.Join(k.dir, "bin")+":/usr/bin:/bin")
+
+		g := k.play(c.attempt).Grades[0]
+		if gradetest.Points(g.Score) != c.want || c.want < 0 && g.Review().Reason() != score.OtherVersion {
+			t.Errorf("%s with %s: %v points, want %v", c.start, c.attempt, gradetest.Points(g.Score), c.want)
+		}
+	}
+}
+
+// The environment of staff has their solution. Each submission's build says whether it could import its module.
+func TestPackagesOfStaffCountOnlyIfTheSuiteShowsThem(t *testing.T) {
+	testenv.Long(t)
+	needSandbox(t)
+	testenv.Need(t, "python3")
+	k, env := newClass(t, oneSection), filepath.Join(t.TempDir(), "env")
+	testenv.Run(t, ".", "python3", "-m", "venv", "--without-pip", "--system-site-packages", env)
+	site, _ := filepath.Glob(filepath.Join(env, "lib/python*/site-packages"))
+	gradetest.Write(t, site[0], gradetest.Files{"solution.py": "", "solution-1.dist-info/METADATA": "Metadata-Version: 2.1\nName: solution\nVersion: 1\n"})
+	t.Setenv("PATH", filepath.Join(env, "bin")+":"+os.Getenv("PATH"))
+	// The expected file is wrong in one set, so all lose points.
+	gradetest.Write(t, k.dir, gradetest.Files{"basics.expected.csv": strings.Replace(gradetest.Basics["basics.expected.csv"], "13,3", "14,3", 1)})
+	imports := func(module string) string { return "build: python3 -c 'import " + module + "'\n" + good }
+	k.add("imports", gradetest.Files{"a.py": "", "paxbank.yaml": imports("solution")})
+	k.add("declares", gradetest.Files{"a.py": "", "paxbank.yaml": imports("os"), "requirements.txt": "solution\n"})
+	k.add("plain", gradetest.Files{"a.py": "", "paxbank.yaml": imports("ssl, sqlite3, pip"), "requirements.txt": "other; os_name == 'none'\n"})
+
+	o := k.options()
+	o.findShell = toolchain.Find
+	c := k.grade(t.Context(), o)
+	expectGrade(t, c, "imports", -1, "No module named 'solution'")
+	expectGrade(t, c, "declares", -1, score.NotFetched.Cause())
+	expectGrade(t, c, "plain", 2.5, "")
+
+	o.Suite.Tools = append(o.Suite.Tools, env)
+	c = k.grade(t.Context(), o)
+	expectGrade(t, c, "imports", 2.5, "")
+	expectGrade(t, c, "declares", 2.5, "")
+}

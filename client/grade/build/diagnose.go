@@ -33,8 +33,11 @@ var (
 		`(?i)(compiler|linker):?\s+\S+\s+(not found|is not a full path)`,
 		`make(\[\d+\])?: /(usr|bin)/\S+: No such file`,
 	)
-	// moduleSigns are about a module that an interpreter lacks. They do not say why.
-	moduleSigns = anyOf(`No module named`, `Cannot find (module|package) '[^./]`)
+	// moduleSigns are about a module that an interpreter lacks. They do not say why. Without namespaces, a package of
+	// this machine can be found and not read.
+	moduleSigns = anyOf(
+		`No module named`, `Cannot find (module|package) '[^./]`, `(?i)permission denied.* '/\S+/((site|dist)-packages|lib/node_modules)/`,
+	)
 	// dependencySigns are about a package that could not be installed, and a download that went past the download proxy.
 	dependencySigns = anyOf(
 		`externally-managed-environment`, `Could not locate the bindings file`,
@@ -120,7 +123,7 @@ func (c *Copy) diagnose(output string) *score.HeldError {
 
 // moduleReason blames a missing module on a download only if one has failed.
 func (c *Copy) moduleReason() score.Reason {
-	if deps.Lacked(c.misses) == nil && len(c.deps.Problems) == 0 && c.deps.Unfetched == "" {
+	if deps.Lacked(c.misses) == nil && !c.lacksDeclared() {
 		return score.AbsentModule
 	}
 	return dependencyReason(c.Fetch)

@@ -32,13 +32,14 @@ func (c *Copy) Disruptions() (disruptions []score.Disruption) {
 			add(score.Doubt, miss.Error())
 		}
 	}
+	// A program may fall back to other code without a word, so nothing has to show that it needed a declared package.
 	for _, problem := range c.deps.Problems {
-		add(score.Doubt, problem)
+		add(score.Temporary, problem)
 	}
-	if file := c.deps.Unfetched; file != "" { // this machine may have the packages, so it excuses nothing
-		add(score.Remark, "the packages of "+file+" were not fetched")
+	if file := c.deps.Unfetched; file != "" {
+		add(score.Temporary, "the packages of "+file+" were not fetched")
 	}
-	if other := c.lacksShellVersion(); other != "" {
+	if other := c.lacksVersion(); other != "" {
 		disruptions = append(disruptions, score.NewDisruption(score.Mismatch, score.OtherVersion, other))
 	}
 	if c.Beside != nil && !c.placesBeside() {
@@ -55,14 +56,11 @@ var lackSigns = anyOf(
 // MayHaveLackedDownload reports whether anything shows that the programs of a run needed a download that their
 // successful build did not get. dir is the directory of the run.
 func (c *Copy) MayHaveLackedDownload(dir string) bool {
-	if deps.Lacked(c.misses) == nil {
-		return false
-	}
-	if declared := len(c.deps.Problems) > 0; declared {
-		return true
-	}
-	return slices.ContainsFunc(wholeLogsOf(dir), lackSigns.Match)
+	return c.lacksDeclared() || deps.Lacked(c.misses) != nil && slices.ContainsFunc(wholeLogsOf(dir), lackSigns.Match)
 }
+
+// lacksDeclared reports whether a dependency that the project or the suite declares is not installed.
+func (c *Copy) lacksDeclared() bool { return len(c.deps.Problems) > 0 || c.deps.Unfetched != "" }
 
 // unparsed returns the reason for a command of staff that no shell can parse, or nil. It is asked after the command
 // has failed: some lines work as plain words although they are no script.

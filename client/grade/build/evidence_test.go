@@ -9,6 +9,7 @@ import (
 	"paxbank/client/grade/deps"
 	"paxbank/client/grade/deps/downloadproxy"
 	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/intake"
 	"paxbank/client/grade/score"
 	"paxbank/client/support/shell"
 	"paxbank/internal/testenv"
@@ -167,6 +168,24 @@ func TestAMissingModuleIsAFailedDownloadOnlyAfterOne(t *testing.T) {
 		hint := lacking("No module named 'locks'", c.copy.moduleReason(), score.NotFetched)
 		if got := (facts{hint: hint, zeroBySuite: true}).review(); got == nil || got.Reason != c.want {
 			t.Errorf("%s: got %v", name, got)
+		}
+	}
+}
+
+func TestADeclaredPackageThatIsMissingHoldsLostPoints(t *testing.T) {
+	for name, c := range map[string]struct {
+		deps deps.Environment
+		want score.Ruling
+	}{
+		"all is there":  {deps.Environment{}, score.Stands},
+		"not fetched":   {deps.Environment{Unfetched: "requirements.txt"}, score.Retry},
+		"not installed": {deps.Environment{Problems: []string{"no wheel"}}, score.Retry},
+	} {
+		built := Copy{Files: &intake.Files{}, deps: c.deps}
+		lost, _ := score.Decide(score.Outcome{Ran: true, Disruptions: built.Disruptions()})
+		full, _ := score.Decide(score.Outcome{Ran: true, FullPoints: true, Disruptions: built.Disruptions()})
+		if excused := built.MayHaveLackedDownload(t.TempDir()); lost != c.want || full != score.Stands || excused == lost.IsFinal() {
+			t.Errorf("%s: the rulings are %v and %v; it may have lacked a download: %t", name, lost, full, excused)
 		}
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/grade/intake"
 	"paxbank/client/grade/toolchain"
 )
 
@@ -63,28 +62,31 @@ func (c *Copy) languages() []*toolchain.Language {
 
 // version returns the version of the submission's compiler, or "" if there is none or it chooses its own.
 func (c *Copy) version(l *toolchain.Language) string {
-	if l.IsInterpreted() && c.choosesInterpreter(l) {
+	if c.ownInterpreter(l) != "" {
 		return ""
 	}
 	return c.Compilers.Of(l)
 }
 
-// choosesInterpreter reports whether the submission may run with another interpreter than the one in PATH.
-func (c *Copy) choosesInterpreter(l *toolchain.Language) bool {
+// ownInterpreter returns an interpreter that the submission may run with in place of the one in PATH, or "".
+func (c *Copy) ownInterpreter(l *toolchain.Language) string {
 	commands := c.commandText()
-	if l.IsReplacedIn(commands) {
-		return true
+	if own := l.ReplacementIn(commands); own != "" || l.IsCalledBy(commands) || !l.IsInterpreted() {
+		return own
 	}
-	if l.IsCalledBy(commands) {
-		return false
-	}
-	return slices.ContainsFunc(c.Files.Entries, func(e intake.Entry) bool {
-		if path.Ext(e.Path) == ".sh" {
-			return l.IsReplacedIn(string(readRegular(c.Root, e.Path)))
+	for _, e := range c.Files.Entries {
+		script := ""
+		switch {
+		case path.Ext(e.Path) == ".sh":
+			script = string(readRegular(c.Root, e.Path))
+		case path.Ext(e.Path) == "" || toolchain.OfFile(e.Path) == l:
+			script = c.firstLine(e.Path)
 		}
-		isScript := path.Ext(e.Path) == "" || toolchain.OfFile(e.Path) == l
-		return isScript && l.IsReplacedIn(c.firstLine(e.Path))
-	})
+		if own := l.ReplacementIn(script); own != "" {
+			return own
+		}
+	}
+	return ""
 }
 
 // Versions returns the version of each compiler that the submission uses, by the name of the language.
@@ -108,15 +110,19 @@ func (c *Copy) otherVersion() string {
 	return ""
 }
 
-// lacksShellVersion says how the sandbox differs from the shell in a language that the submission is written in, or
-// returns "". A script beside the bank, such as one that plots its speed, does not count.
-func (c *Copy) lacksShellVersion() string {
+// lacksVersion is otherVersion for the languages that the submission is written in, and the interpreter that it starts.
+// A script beside the bank, such as one that plots its speed, does not count.
+func (c *Copy) lacksVersion() string {
 	main, commands := c.mainLanguage(), c.commandText()
 	for _, l := range c.languages() {
 		if l != main && !l.IsCalledBy(commands) {
 			continue
 		}
-		if other := c.Compilers.AgainstShell(l); other != "" {
+		againstSuite := c.Compilers.AgainstSuite(l)
+		if own := c.ownInterpreter(l); own != "" {
+			againstSuite = c.Compilers.InterpreterAgainstSuite(l, own)
+		}
+		if other := cmp.Or(againstSuite, c.Compilers.AgainstShell(l)); other != "" {
 			return other
 		}
 	}

@@ -45,7 +45,7 @@ func TestNeedsOfAStart(t *testing.T) {
 	work := t.TempDir()
 	testenv.WriteFiles(t, work, files{"lab3/pom.xml": "", "client/a.py": "", "run.sh": "mvn -q exec:java -Dexec.args=$1"})
 	for start, want := range (files{
-		"start: python3 client/a.py\nnext: go": "",
+		"start: python3 client/a.py\nnext: go": "python",
 		"cd lab3 && sh ../run.sh 7":            "lab3/\nmvn exec:java",
 		"go run -race . 1; go run . 2":         "-race\ngo run",
 	}) {

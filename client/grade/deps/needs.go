@@ -30,8 +30,12 @@ func (s *source) needsOf(start string) string {
 	for _, command := range mavenCommand.FindAllString(start, maxProjects) {
 		needs = append(needs, "mvn"+strings.Join(mavenGoal.FindAllString(command, maxProjects), ""))
 	}
-	if len(s.pythonFiles()) > 0 && s.mayStartPython(start) {
+	hasPython := len(s.pythonFiles()) > 0 || len(s.find("*.py")) > 0
+	if hasPython && s.mayStartPython(start) {
 		needs = append(needs, "python")
+	}
+	if len(s.find("package.json")) > 0 && nodeCommand.MatchString(start) {
+		needs = append(needs, "node")
 	}
 	words := word.FindAllString(start, -1)
 	for _, file := range s.files {

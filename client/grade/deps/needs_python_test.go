@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"paxbank/internal/testenv"
 )
 
 func TestOnlyThePythonPackagesOfTheCommandsAreNeeded(t *testing.T) {
@@ -32,6 +34,34 @@ func TestOnlyThePythonPackagesOfTheCommandsAreNeeded(t *testing.T) {
 		s := newSource(root, "", tc.start)
 		if got := strings.Join(s.neededPythonFiles(), " "); got != tc.want {
 			t.Errorf("%s, started by %q: got %q, want %q", tc.files, tc.start, got, tc.want)
+		}
+		s.close()
+	}
+}
+
+func TestADeclaredPackageIsLackedUntilItIsThere(t *testing.T) {
+	const declares = `{"dependencies": {"@a/b": "1"}, "devDependencies": {"lint": "1"}}`
+	for _, tc := range []struct {
+		files       files
+		start, want string
+	}{
+		{files{"package.json": declares}, "node bank.js", "package.json"},
+		{files{"package.json": declares, "node_modules/other/a": ""}, "./bank.mjs", "package.json"},
+		{files{"package.json": declares, "node_modules/@a/b/a": ""}, "npm start", ""},
+		{files{"app/package.json": declares, "node_modules/@a/b/a": ""}, "npm start", ""},
+		{files{"package.json": `{"dependencies": {}}`}, "node bank.js", ""},
+		{files{"page/package.json": declares}, "./node --node 1", ""},
+	} {
+		dir := t.TempDir()
+		testenv.WriteFiles(t, dir, tc.files)
+		root, err := os.OpenRoot(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		s := newSource(root, "", tc.start)
+		if got := s.lacksNpm(); got != tc.want {
+			t.Errorf("%v, started by %q: got %q, want %q", tc.files, tc.start, got, tc.want)
 		}
 		s.close()
 	}

@@ -2,6 +2,7 @@ package deps
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os/exec"
@@ -25,6 +26,31 @@ func (s *Supplier) provideNpm(ctx context.Context) {
 		s.Progress("installing npm packages")
 		s.problem(file, s.installIn(ctx, dir, "npm", "install", "--ignore-scripts", "--no-save"))
 	}
+}
+
+// nodeCommand matches a command that runs Node.js.
+var nodeCommand = regexp.MustCompile(`(^|[\s;&|('"])(node|np[mx]|yarn|pnpm)\s|\.[cm]?[jt]s\b`)
+
+// lacksNpm returns a package.json that declares a package which the programs of a built copy do not have, or "".
+func (s *source) lacksNpm() string {
+	if !nodeCommand.MatchString(s.start) {
+		return ""
+	}
+	for _, file := range s.projects("package.json") {
+		var declared struct{ Dependencies map[string]any }
+		_ = json.Unmarshal([]byte(s.read(file)), &declared) // then npm installs nothing either
+		for name := range declared.Dependencies {
+			if !s.hasModule(path.Dir(file), name) {
+				return file
+			}
+		}
+	}
+	return ""
+}
+
+// hasModule looks for a package as Node.js does: in a directory, and in all above it.
+func (s *source) hasModule(dir, name string) bool {
+	return s.has(path.Join(dir, "node_modules", name)) || dir != "." && s.hasModule(path.Dir(dir), name)
 }
 
 func (s *Supplier) installIn(ctx context.Context, dir string, args ...string) (why string) {

@@ -10,11 +10,14 @@ import (
 	"github.com/BurntSushi/toml"
 
 	"paxbank/client/input/project"
+	"paxbank/client/support/sandbox"
 )
 
 var (
 	// requirement matches a name with extras, versions and markers (PEP 508), and no option, URL or path.
 	requirement = regexp.MustCompile(`^[A-Za-z0-9][\w.-]*( *\[[\w, .-]*\])?( *[(<>=!~][\w.*+<>=!~,() ]*)?( *;[\w.<>=!~'"() ]*)?$`)
+	// remoteRequirement matches a package at a URL. It is declared like any other, although few suites permit it.
+	remoteRequirement = regexp.MustCompile(`^([A-Za-z0-9][\w.-]* *@ *)?(git\+|https?://)\S+$`)
 	// afterRequirement matches a comment, hashes or a line continuation.
 	afterRequirement = regexp.MustCompile(`\s(#|--|\\).*`)
 	makesVenv        = regexp.MustCompile(`-m +venv\b|\bvirtualenv\b`)
@@ -69,9 +72,11 @@ func (s *source) pythonFiles() []string {
 
 const requirementFiles = "[Rr]equirement*.[Tt][Xx][Tt]"
 
+func (s *source) runsPython() bool { return pythonCommand.MatchString(s.build + s.start) }
+
 // neededPythonFiles returns the files whose packages are installed. A project in C++ needs none for its plotting script.
 func (s *source) neededPythonFiles() []string {
-	if !pythonCommand.MatchString(s.build + s.start) {
+	if !s.runsPython() {
 		return nil
 	}
 	declaresNothing := func(file string) bool { return len(s.requirements(file)) == 0 }
@@ -85,9 +90,8 @@ func (s *Supplier) providePython(ctx context.Context) {
 	}
 	files := s.copy.neededPythonFiles()
 	tries := maxPipTries
-	// A file deep inside may be that of a library which the student has copied.
-	if !slices.ContainsFunc(files, func(file string) bool { return strings.Count(file, "/") <= 1 }) {
-		s.problem("python_packages", s.installLines(ctx, s.PythonPackages, &tries))
+	if takesSuitePackages(files) {
+		s.problem(suitePackages, s.installLines(ctx, s.PythonPackages, &tries))
 	}
 	// The last version of a package stays.
 	for _, file := range slices.Backward(files) {
@@ -97,6 +101,40 @@ func (s *Supplier) providePython(ctx context.Context) {
 			s.problem(file, s.installLines(ctx, s.copy.requirements(file), &tries))
 		}
 	}
+}
+
+// suitePackages is the field of a suite that stands in for a project's own files.
+const suitePackages = "python_packages"
+
+// takesSuitePackages reports whether a project with these files declares nothing itself. A file deep inside may be that
+// of a library which the student has copied.
+func takesSuitePackages(files []string) bool {
+	return !slices.ContainsFunc(files, func(file string) bool { return strings.Count(file, "/") <= 1 })
+}
+
+// lacksPython returns a file that declares a package which programs do not have, or "". The suite's `tools` may have it.
+func (s *Supplier) lacksPython(ctx context.Context) string {
+	if !s.copy.usesPython() || !s.copy.runsPython() {
+		return ""
+	}
+	files := s.copy.neededPythonFiles()
+	if takesSuitePackages(files) && len(s.PythonPackages) > 0 && !s.hasPython(ctx, s.PythonPackages) {
+		return suitePackages
+	}
+	for _, file := range files {
+		if !s.hasPython(ctx, s.copy.requirements(file)) {
+			return file
+		}
+	}
+	return ""
+}
+
+// hasPython asks pip, which knows versions and markers, whether requirements are met as things are.
+func (s *Supplier) hasPython(ctx context.Context, requirements []string) bool {
+	// --isolated: a setting may name a folder from which pip would install them.
+	step := s.step(append([]string{"python3", "-m", "pip", "--isolated", "install", "--dry-run", "--no-index", "--break-system-packages"}, requirements...))
+	o, err := s.inCopy(ctx, step, s.installEnv)
+	return err == nil && o.Cause == sandbox.Succeeded
 }
 
 func (s *Supplier) pip(ctx context.Context, args ...string) (why string) {
@@ -126,7 +164,7 @@ func (s *Supplier) installLines(ctx context.Context, lines []string, tries *int)
 // memory grows with the square of the depth.
 const maxTOMLNesting = 2000
 
-// requirements returns the packages that a file asks of the registry, and the files that it includes.
+// requirements returns the packages that a file asks for, and the files that it includes.
 func (s *source) requirements(file string) (required []string) {
 	text := s.read(file)
 	lines := strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == '\r' })
@@ -143,7 +181,7 @@ func (s *source) requirements(file string) (required []string) {
 		line = strings.TrimSpace(afterRequirement.ReplaceAllString(line, ""))
 		if included, ok := strings.CutPrefix(line, "-r "); ok {
 			required = append(required, "-r./"+path.Join(path.Dir(file), strings.TrimSpace(included)))
-		} else if IsRequirement(line) {
+		} else if IsRequirement(line) || remoteRequirement.MatchString(line) {
 			required = append(required, line)
 		}
 	}

@@ -34,7 +34,7 @@ type Environment struct {
 	Problems []string
 	// Notes say what was changed in the copy.
 	Notes []string
-	// Unfetched is a file that declares Python packages, if nothing was ever fetched for the submission.
+	// Unfetched is a file that declares packages which are not installed, if nothing was ever fetched for the submission.
 	Unfetched string
 	// SelfContained: the project declares nothing that Fetch would install.
 	SelfContained bool

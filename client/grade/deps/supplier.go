@@ -130,10 +130,8 @@ func (s *Supplier) Prepare(ctx context.Context, work string) error {
 	}
 	s.copy, s.Environment, s.buildEnv, s.spent = newSource(root, s.Build, s.Start), Environment{}, nil, 0
 	s.Environment.SelfContained = !s.declaresDependencies()
-	if !s.stocked && s.copy.usesPython() {
-		s.Environment.Unfetched = cmp.Or(s.copy.neededPythonFiles()...)
-	}
 	if s.proxy == nil {
+		s.Environment.Unfetched = s.lacksPython(ctx)
 		return nil
 	}
 	s.proxy.ForgetMisses()
@@ -143,6 +141,7 @@ func (s *Supplier) Prepare(ctx context.Context, work string) error {
 	s.buildEnv, s.installEnv = s.settings(s.ownHosts()), s.settings(nil)
 	s.tolerateMissingSums()
 	if !s.stocked {
+		s.Environment.Unfetched = s.lacksPython(ctx)
 		return nil
 	}
 	if err := errors.Join(s.provideGo(ctx), s.useImportedCrates()); err != nil {
@@ -160,10 +159,17 @@ func (s *Supplier) Prepare(ctx context.Context, work string) error {
 // Complete provides what the programs of a built copy need besides. Environment is ready after it.
 func (s *Supplier) Complete(ctx context.Context) error {
 	if !s.stocked {
+		if s.Environment.Unfetched != "" && s.Build != "" { // which may have installed them from its own files
+			s.Environment.Unfetched = s.lacksPython(ctx)
+		}
+		s.Environment.Unfetched = cmp.Or(s.Environment.Unfetched, s.copy.lacksNpm())
 		return s.compileForStart(ctx)
 	}
 	if installsForNode.MatchString(s.copy.build) {
 		s.provideNpm(ctx)
+	}
+	if file := s.copy.lacksNpm(); file != "" && s.Environment.Problems == nil {
+		s.problem(file, "its node_modules lacks some of them")
 	}
 	s.provideFor(ctx, s.copy.start)
 	s.Environment.Env = append(s.Environment.Env, s.offlineSettings()...)

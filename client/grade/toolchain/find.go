@@ -22,6 +22,8 @@ type installation struct {
 	version string // or ""
 	// isVirtual: found belongs to a virtual environment of Python, which has packages of its own.
 	isVirtual bool
+	// workspaces are where `go install` puts programs and their sources.
+	workspaces []string
 }
 
 // tool is a program that builds or runs submissions.
@@ -34,22 +36,24 @@ type tool struct {
 	locate func(ask asker, i *installation)
 }
 
+// mayBeLinked reports whether the tool may need shared libraries that are not among its parts.
+func (t *tool) mayBeLinked() bool {
+	return t.language != "" && t.language != "go" && t.language != "java"
+}
+
 // asker runs the program of a tool, and returns its output, or "" if it has failed.
 type asker func(args ...string) string
 
-// condaParts are those of an environment of conda, whose packages all depend on each other.
-var condaParts = []string{"bin", "include", "lib", "lib64", "libexec", "share", "ssl", "*-linux-gnu"}
-
-// sharedLibraries are those that a program may have been linked with in its prefix.
-const sharedLibraries = " lib/*.so* lib64/*.so*"
+// gccLibraries are those that GCC itself links programs with.
+var gccLibraries = " lib*/lib" + strings.ReplaceAll("gcc_s* stdc++* supc++.* atomic* gomp* itm.* quadmath.* ssp* *san.* *san_preinit.o cc1.*", " ", " lib*/lib")
 
 var tools = []*tool{
 	{"go", "go", "bin/go bin/gofmt go.env VERSION lib pkg/include pkg/tool src", locateGo},
 	{"javac", "java", "bin conf include jmods lib release", locateJava},
-	{"python3", "python", "bin/python* bin/pip bin/pip3* include/python* lib/python3* lib64/python3*" + sharedLibraries, locatePython},
-	{"node", "node", "bin/node bin/np[mx] bin/corepack include/node lib/node_modules/npm lib/node_modules/corepack" + sharedLibraries, locateNode},
-	{"rustc", "rust", "bin/cargo* bin/rust* lib/rustlib libexec/rust*" + sharedLibraries, locateRust},
-	{"gcc", "gcc", "bin/*gcc* bin/*[cg]++* bin/cc bin/cpp include/c++ lib/gcc libexec/gcc lib*/lib*.a lib*/*.spec" + sharedLibraries, locateGCC},
+	{"python3", "python", "bin/python* bin/pip bin/pip3* include/python* lib/python3* lib64/python3* lib*/libpython3*", locatePython},
+	{"node", "node", "bin/node bin/np[mx] bin/corepack include/node lib/node_modules/npm lib/node_modules/corepack", locateNode},
+	{"rustc", "rust", "bin/cargo* bin/rust* lib/rustlib libexec/rust* lib/libLLVM* lib/librustc* lib/libstd-*", locateRust},
+	{"gcc", "gcc", "bin/*gcc* bin/*[cg]++* bin/cc bin/cpp include/c++ lib/gcc libexec/gcc lib*/*.spec" + gccLibraries, locateGCC},
 	{"mvn", "", "bin boot conf lib", locateBy("boot/plexus-*")},
 	{"gradle", "", "bin lib", locateBy("lib/gradle-*")},
 	{"cmake", "", "bin/cmake bin/cpack bin/ctest share/cmake-*", locateBy("share/cmake-*")},
@@ -60,7 +64,8 @@ func locateGo(ask asker, i *installation) {
 	i.prefix, i.version = pathAndVersion(output)
 	// In a workspace, "src" also has a person's own code.
 	gopath, _, _ := strings.Cut(output, "\n")
-	for _, workspace := range append(filepath.SplitList(gopath), filepath.Join(os.Getenv("HOME"), "go")) {
+	i.workspaces = append(filepath.SplitList(gopath), filepath.Join(os.Getenv("HOME"), "go"))
+	for _, workspace := range i.workspaces {
 		if isSameFile(workspace, i.prefix) {
 			i.prefix = ""
 		}
@@ -135,8 +140,12 @@ func Find(ctx context.Context, dir string) *Shell {
 		all.Go(func() { shell.installations[at] = t.find(ctx, dir) })
 	}
 	all.Wait()
+	shell.only = withoutPackages(shell.installations)
 	return shell
 }
+
+// System returns a shell without compilers of its own, for a suite that chooses them itself.
+func System() *Shell { return &Shell{only: withoutPackages(nil)} }
 
 func (t *tool) find(ctx context.Context, dir string) installation {
 	i := installation{tool: t}

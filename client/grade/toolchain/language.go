@@ -91,9 +91,12 @@ var otherInterpreters = map[string]*regexp.Regexp{
 // IsInterpreted reports whether its programs run from their source.
 func (l *Language) IsInterpreted() bool { return otherInterpreters[l.Name] != nil }
 
-// IsReplacedIn reports whether a script or a command starts another interpreter than the one whose version is known.
-func (l *Language) IsReplacedIn(script string) bool {
-	return l.IsInterpreted() && otherInterpreters[l.Name].MatchString(script)
+// ReplacementIn returns the interpreter that a script or a command starts in place of the one in PATH, or "".
+func (l *Language) ReplacementIn(script string) string {
+	if !l.IsInterpreted() {
+		return ""
+	}
+	return strings.TrimSpace(strings.TrimLeft(otherInterpreters[l.Name].FindString(script), " \t\r\n;&|('\"#!"))
 }
 
 // OfScript returns the language of a script by its first line, or nil.
@@ -101,7 +104,7 @@ func OfScript(firstLine string) *Language {
 	if !strings.HasPrefix(firstLine, "#!") {
 		return nil
 	}
-	return first(func(l *Language) bool { return l.IsCalledBy(firstLine) || l.IsReplacedIn(firstLine) })
+	return first(func(l *Language) bool { return l.IsCalledBy(firstLine) || l.ReplacementIn(firstLine) != "" })
 }
 
 // release returns the parts of a version that change with the language, such as 3.15 of 3.15.2.

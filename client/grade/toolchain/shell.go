@@ -1,7 +1,6 @@
 package toolchain
 
 import (
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,6 +12,7 @@ import (
 // Shell has the compilers of the user who grades. Its zero value has none.
 type Shell struct {
 	installations []installation
+	only          entries
 }
 
 // version returns the version of a language's compiler, or "" if the shell has none.
@@ -28,27 +28,29 @@ func (s *Shell) version(l *Language) string {
 // Without returns the shell without the compiler of a language.
 func (s *Shell) Without(l *Language) *Shell {
 	ofLanguage := func(i installation) bool { return i.tool.language == l.Name }
-	return &Shell{slices.DeleteFunc(slices.Clone(s.installations), ofLanguage)}
+	return &Shell{slices.DeleteFunc(slices.Clone(s.installations), ofLanguage), s.only}
 }
 
 // Access is what a sandbox needs to have the shell's compilers.
 type Access struct {
 	Visible []string
+	// Only leaves out the packages that somebody has installed.
+	Only map[string][]string
 	// Path is the value of PATH.
 	Path string
 }
 
 // Show adds the access to a policy. A PATH that the policy has already stays.
 func (a Access) Show(p *sandbox.Policy) {
-	p.Visible = slices.Concat(p.Visible, a.Visible)
+	p.Visible, p.Only = slices.Concat(p.Visible, a.Visible), a.Only
 	if a.Path != os.Getenv("PATH") {
 		p.Env = slices.Concat([]string{"PATH=" + a.Path}, p.Env)
 	}
 }
 
 // Access returns the installations for a sandbox. It leaves out one that contradicts the named versions, since the
-// system's own compiler may then be the right one.
-func (s *Shell) Access(named map[string]string) Access {
+// system's own compiler may then be the right one. tools are the paths that the suite shows with all their packages.
+func (s *Shell) Access(named map[string]string, tools []string) Access {
 	var visible []string
 	path := filepath.SplitList(os.Getenv("PATH"))
 	for _, i := range s.installations {
@@ -61,7 +63,7 @@ func (s *Shell) Access(named map[string]string) Access {
 		path = i.addTo(path)
 	}
 	slices.Sort(visible)
-	return Access{Visible: slices.Compact(visible), Path: strings.Join(path, string(os.PathListSeparator))}
+	return Access{Visible: slices.Compact(visible), Only: s.only.outside(tools), Path: strings.Join(path, string(os.PathListSeparator))}
 }
 
 // hasOwnPrefix reports whether the prefix is a directory for software, apart from the system's. The home directory and
@@ -73,9 +75,14 @@ func (i *installation) hasOwnPrefix() bool {
 	if _, err := os.Stat(filepath.Join(i.prefix, "bin", i.tool.program)); err != nil {
 		return false
 	}
+	return !isShared(i.prefix)
+}
+
+// isShared reports whether a prefix is the system's or a person's, and so not that of one program.
+func isShared(prefix string) bool {
 	home := os.Getenv("HOME")
 	shared := []string{"/", "/usr", "/usr/local", home, filepath.Join(home, ".local")}
-	return !slices.ContainsFunc(shared, func(dir string) bool { return isSameFile(dir, i.prefix) })
+	return slices.ContainsFunc(shared, func(dir string) bool { return isSameFile(dir, prefix) })
 }
 
 func isSameFile(a, b string) bool {
@@ -84,17 +91,14 @@ func isSameFile(a, b string) bool {
 	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
 }
 
-// parts returns what exists of the tool's parts.
-func (i *installation) parts() (paths []string) {
-	patterns := strings.Fields(i.tool.parts)
-	if _, err := os.Stat(filepath.Join(i.prefix, "conda-meta")); err == nil {
-		patterns = condaParts
+// parts returns what exists of the tool's parts, and the libraries that they are linked with.
+func (i *installation) parts() []string {
+	if condaCompilers(i.prefix) != nil {
+		return glob(i.prefix, condaParts)
 	}
-	for _, pattern := range patterns {
-		names, _ := fs.Glob(os.DirFS(i.prefix), pattern) // the patterns are well-formed
-		for _, name := range names {
-			paths = append(paths, filepath.Join(i.prefix, name))
-		}
+	paths := glob(i.prefix, i.tool.parts)
+	if i.tool.mayBeLinked() {
+		paths = append(paths, linkedLibraries(i.prefix, paths)...)
 	}
 	return paths
 }

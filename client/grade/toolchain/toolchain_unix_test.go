@@ -3,6 +3,7 @@
 package toolchain
 
 import (
+	"debug/elf"
 	"os"
 	"path/filepath"
 	"slices"
@@ -53,7 +54,7 @@ func TestOnlyTheInstallationIsShown(t *testing.T) {
 			path: "~/conda/bin",
 			scripts: map[string]string{
 				"conda/bin/python3": "echo False; echo ~/conda; echo 3.15.1", "conda/.condarc": "", "conda/etc/token": "",
-				"conda/conda-meta/history": "", "conda/envs/solution/bin/server": "",
+				"conda/conda-meta/python-3.15.1-0.json": "", "conda/envs/solution/bin/server": "",
 			},
 			visible: "~/conda/bin", wantPath: "~/conda/bin",
 		},
@@ -110,7 +111,7 @@ func TestOnlyTheInstallationIsShown(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			expand := newHome(t, c.path, c.scripts)
 			var policy sandbox.Policy
-			Find(t.Context(), "/").Access(c.named).Show(&policy)
+			Find(t.Context(), "/").Access(c.named, nil).Show(&policy)
 			if want := strings.Fields(expand(c.visible)); !slices.Equal(policy.Visible, want) {
 				t.Errorf("visible are %q, want %q", policy.Visible, want)
 			}
@@ -133,7 +134,7 @@ func TestVersionsAreComparedByTheirRelease(t *testing.T) {
 		{"3.11.2", "3.15", "3.11.2", "Python 3.11.2 in place of 3.15", ""},
 		{"3.15.0", "3.15", "3.11.2", "Python 3.11.2 in place of 3.15", "Python 3.11.2 in place of the shell's 3.15.0"},
 	} {
-		shell := &Shell{[]installation{{tool: &tool{language: "python"}, version: c.shell}}}
+		shell := &Shell{installations: []installation{{tool: &tool{language: "python"}, version: c.shell}}}
 		v := NewVersions(shell, map[string]string{"python": c.named}, func(*Language) string { return c.sandbox })
 		if suite, shell := v.AgainstSuite(python), v.AgainstShell(python); suite != c.againstSuite || shell != c.againstShell {
 			t.Errorf("%+v: got %q and %q", c, suite, shell)
@@ -142,15 +143,123 @@ func TestVersionsAreComparedByTheirRelease(t *testing.T) {
 }
 
 func TestAnotherInterpreterThanTheOneThatWasAsked(t *testing.T) {
-	for command, want := range map[string]bool{
-		"python3 bank.py": false, "#!/usr/bin/env python3": false, ".venv/bin/python3 bank.py": false, "./bank --python3.14x": false,
-		"#!/usr/bin/python3": true, "#! /opt/bin/python": true, "python3.14 bank.py": true, "cd a && pypy3 bank.py": true,
+	for command, want := range map[string]string{
+		"python3 bank.py": "", "#!/usr/bin/env python3": "", ".venv/bin/python3 bank.py": "", "./bank --python3.14x": "",
+		"#!/usr/bin/python3": "/usr/bin/python3", "#! /opt/bin/python": "/opt/bin/python", "python3.14 bank.py": "python3.14",
+		"cd a && pypy3 bank.py": "pypy3",
 	} {
-		if got := Named("python").IsReplacedIn(command); got != want {
-			t.Errorf("%q: got %t", command, got)
+		if got := Named("python").ReplacementIn(command); got != want {
+			t.Errorf("%q: got %q", command, got)
 		}
 	}
-	if Named("go").IsReplacedIn("/usr/bin/python3 x") || !Named("node").IsReplacedIn("/usr/bin/node bank.js") {
+	if Named("go").ReplacementIn("/usr/bin/python3 x") != "" || Named("node").ReplacementIn("/usr/bin/node bank.js") == "" {
 		t.Error("the interpreter of one language counts for another")
+	}
+}
+
+// isShown reports whether the sandbox of an access has a path.
+func isShown(a Access, path string) bool {
+	for ; path != "/"; path = filepath.Dir(path) {
+		if slices.Contains(a.Visible, path) {
+			return true
+		}
+		if names, isThinned := a.Only[filepath.Dir(path)]; isThinned && !slices.Contains(names, filepath.Base(path)) {
+			return false
+		}
+	}
+	return false
+}
+
+func TestAnInstallationIsShownWithoutItsPackages(t *testing.T) {
+	const site = "lib/python3.15/site-packages/"
+	python := "echo False; echo ~/x; echo 3.15.0"
+	for name, c := range map[string]struct {
+		program, script, shown, leftOut, tools string
+		records                                map[string]string
+		whole                                  bool // as a sandbox shows a prefix outside of the home directories
+	}{
+		"Python": {
+			program: "python3", script: python,
+			shown:   "lib/python3.15/os.py lib/libpython3.15.so " + site + "pip/main.py " + site + "pip-26.1.dist-info/METADATA",
+			leftOut: "lib/libbank.so " + site + "bank.py " + site + "bank.pth " + site + "pipeline/a.py " + site + "__pycache__/bank.pyc",
+		},
+		"packages that the suite names": {program: "python3", script: python, tools: "~/x/" + site, shown: site + "grpc/a.py"},
+		"Node.js": {
+			program: "node", script: "echo ~/x; echo v26.1.0", whole: true,
+			shown: "lib/node_modules/npm/index.js", leftOut: "lib/node_modules/bank/index.js lib/node_modules/@staff/bank/index.js lib/node/bank.js",
+		},
+		"GCC": {
+			program: "gcc", script: "echo 16.1.0",
+			shown: "lib/gcc/libgcc.a lib64/libstdc++.a lib64/libasan.so.8", leftOut: "lib/libbank.a lib/libbank.so include/bank.h bin/bank",
+		},
+		"the workspace of Go": {
+			program: "go", script: "echo ~/x; echo /; echo go1.27.1", whole: true,
+			shown: "bin/protoc-gen-go", leftOut: "bin/bank src/bank/main.go pkg/mod/bank/main.go",
+		},
+		"conda": {
+			program: "python3", script: python, whole: true,
+			records: map[string]string{
+				"python-3.15.0-0": `{"files": ["bin/python3", "lib/python3.15/os.py"], "depends": ["libzlib >=1", "__glibc"]}`,
+				"libzlib-1.3-0":   `{"files": ["lib/libz.so", "include/zlib.h"], "depends": ["python"]}`,
+				"python-bank-1-0": `{"files": ["lib/libbank.so", "share/bank/bank.jar"], "depends": ["python"]}`,
+			},
+			shown:   "lib/libz.so include/zlib.h lib/python3.15/os.py lib/python3.15/__pycache__/os.pyc bin/pip " + site + "pip/main.py",
+			leftOut: "lib/libbank.so share/bank/bank.jar include/bank.h bin/bank envs/bank/bin/bank pkgs/bank/bank.py " + site + "bank.py",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			scripts := map[string]string{"x/bin/" + c.program: c.script}
+			for file := range strings.FieldsSeq(c.shown + " " + c.leftOut) {
+				scripts["x/"+file] = ""
+			}
+			expand := newHome(t, "~/x/bin", scripts)
+			for name, record := range c.records {
+				testenv.WriteFiles(t, expand("~/x/conda-meta"), map[string]string{name + ".json": record})
+			}
+
+			access := Find(t.Context(), "/").Access(nil, strings.Fields(expand(c.tools)))
+			if c.whole {
+				access.Visible = []string{expand("~/x")}
+			}
+			for files, want := range map[string]bool{c.shown: true, c.leftOut: false} {
+				for file := range strings.FieldsSeq(files) {
+					if isShown(access, expand("~/x/"+file)) != want {
+						t.Errorf("%s is shown: %t", file, !want)
+					}
+				}
+			}
+		})
+	}
+}
+
+func TestCargosHomeKeepsOnlyItsOwnPrograms(t *testing.T) {
+	expand := newHome(t, "/nowhere", map[string]string{"cargo/bin/cargo": "", "cargo/bin/bank": "", "cargo/git/bank/lib.rs": ""})
+	t.Setenv("CARGO_HOME", expand("~/cargo"))
+	access := System().Access(nil, nil)
+	access.Visible = []string{expand("~/cargo")}
+	for file, want := range map[string]bool{"bin/cargo": true, "bin/bank": false, "git/bank/lib.rs": false} {
+		if isShown(access, expand("~/cargo/"+file)) != want {
+			t.Errorf("%s is shown: %t", file, !want)
+		}
+	}
+}
+
+func TestTheLibrariesOfAProgramAreFound(t *testing.T) {
+	testenv.NeedLinux(t)
+	program, err := elf.Open("/bin/sh")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer program.Close()
+	needed, _ := program.ImportedLibraries()
+
+	prefix := t.TempDir()
+	files := map[string]string{"lib/python3/lib-dynload/a.so": testenv.ReadFile(t, "/bin/sh"), "lib/libbank.so": ""}
+	for _, name := range needed {
+		files["lib/"+name] = ""
+	}
+	testenv.WriteFiles(t, prefix, files)
+	if got := linkedLibraries(prefix, glob(prefix, "lib/python3")); len(got) != len(needed) {
+		t.Errorf("got %q, want %q", got, needed)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"paxbank/client/grade/disk"
+	"paxbank/client/support/escape"
 	"paxbank/client/support/sandbox"
 )
 
@@ -19,11 +20,12 @@ type Versions struct {
 	shell     Shell
 	named     map[string]string
 	inSandbox map[*Language]func() string
+	ask       func(*Language) string
 }
 
 // NewVersions returns the versions that ask reports. named are those of the suite.
 func NewVersions(shell *Shell, named map[string]string, ask func(*Language) string) Versions {
-	v := Versions{shell: *shell, named: named, inSandbox: map[*Language]func() string{}}
+	v := Versions{shell: *shell, named: named, inSandbox: map[*Language]func() string{}, ask: ask}
 	for _, l := range Languages {
 		v.inSandbox[l] = sync.OnceValue(func() string { return ask(l) })
 	}
@@ -53,12 +55,25 @@ func (v Versions) ChangedSince(earlier map[string]string) bool {
 }
 
 // AgainstSuite says how the sandbox differs from the version that the suite names, or returns "".
-func (v Versions) AgainstSuite(l *Language) string {
+func (v Versions) AgainstSuite(l *Language) string { return v.againstSuite(l, v.Of) }
+
+// InterpreterAgainstSuite is AgainstSuite for an interpreter that a submission has chosen itself.
+func (v Versions) InterpreterAgainstSuite(l *Language, program string) string {
+	own := *l
+	own.Title, own.command = program, escape.CommandLine([]string{program, "--version"})
+	return v.againstSuite(&own, v.ask)
+}
+
+func (v Versions) againstSuite(l *Language, versionOf func(*Language) string) string {
 	named := v.named[l.Name]
-	if named == "" || v.IsNamed(l) {
+	if named == "" {
 		return ""
 	}
-	return fmt.Sprintf("%s %s in place of %s", l.Title, cmp.Or(v.Of(l), "none"), named)
+	version := versionOf(l)
+	if isVersion(version, named) {
+		return ""
+	}
+	return fmt.Sprintf("%s %s in place of %s", l.Title, cmp.Or(version, "none"), named)
 }
 
 // AgainstShell says how the sandbox differs from the shell, or returns "". A shell that contradicts the suite is no
