@@ -45,7 +45,8 @@ func (t *tool) mayBeLinked() bool {
 type asker func(args ...string) string
 
 // gccLibraries are those that GCC itself links programs with.
-var gccLibraries = " lib*/lib" + strings.ReplaceAll("gcc_s* stdc++* supc++.* atomic* gomp* itm.* quadmath.* ssp* *san.* *san_preinit.o cc1.*", " ", " lib*/lib")
+const gccLibraries = " lib*/libgcc_s* lib*/libstdc++* lib*/libsupc++.* lib*/libatomic* lib*/libgomp* lib*/libitm.*" +
+	" lib*/libquadmath.* lib*/libssp* lib*/lib*san.* lib*/lib*san_preinit.o lib*/libcc1.*"
 
 var tools = []*tool{
 	{"go", "go", "bin/go bin/gofmt go.env VERSION lib pkg/include pkg/tool src", locateGo},
