@@ -209,7 +209,7 @@ func TestAnEndingWithoutPointsIsListedOnce(t *testing.T) {
 func TestCertainPoints(t *testing.T) {
 	testenv.System(t)
 	k := newPlayed(t)
-	k.add("wrong", gradetest.Files{"bank.py": "wrong"})
+	k.add("wrong", gradetest.Files{"bank.rb": "wrong"}) // of which the suite names no version
 	k.add("not started", gradetest.Files{"bank.py": "", intake.ManifestFile: "node: [\n"})
 	k.addToSuite("versions: {python: 2.1}")
 	decide := func(line string, ann, notStarted float64) {

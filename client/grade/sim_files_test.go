@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/roster"
 	"paxbank/client/grade/score"
 	"paxbank/client/report"
 )
@@ -49,19 +50,19 @@ func (w *world) checkFiles(shard int) {
 		return (set || w.suite.added[who] != 0) && w.cell(book, who, "status") == ""
 	})
 	// A shard may lack a student whom another has.
-	table, blocked := gradebook.UploadFile, w.suite.otherMaximum || namesNobody && shard == 0
+	table, column, blocked := gradebook.UploadFile, w.suite.column(), w.suite.otherMaximum || namesNobody && shard == 0
 	if _, err := os.Stat(filepath.Join(dir, table)); (err != nil) != blocked {
 		w.fail("the file to upload exists: %t, although the site has another maximum or an override names nobody: %t", err == nil, blocked)
 	} else if blocked {
-		table = gradebook.RosterFile
+		table, column = gradebook.MatchesFile, "score"
 	}
 	upload := w.text(dir, table)
 	for _, g := range inOrder(w.stored[shard]) {
 		who, points := g.Submission, score.Text(g.Score)
 		isPresent := g.Stale() == "" && gradebook.Unreplaced(g) == nil
 		uploaded := map[bool]string{true: points}[isPresent && who != w.suite.byTeacher]
-		a, b := w.cell(book, who, "score"), w.cell(upload, who, w.suite.column())
-		if keepsTeachers := blocked && who == w.suite.byTeacher && b == "0.07"; a != points || b != uploaded && !keepsTeachers {
+		a, b := w.cell(book, who, "score"), w.cell(upload, who, column)
+		if keepsTeachers := blocked && who == w.suite.byTeacher && w.cell(upload, who, "status") == string(roster.Marked); a != points || b != uploaded && !keepsTeachers {
 			w.fail("%s has %q points, %q in the gradebook and %q in the upload", who, points, a, b)
 		}
 		if !strings.Contains(w.cell(book, who, "note"), g.Stale()) {

@@ -270,6 +270,10 @@ func verdictsOf(sets []score.SetRun) (list string) {
 func (w *world) checkExitCode(c command, code int) {
 	done := !slices.ContainsFunc(w.suite.sections, func(sec simSection) bool { return w.suite.wrongExpected[sec.file] })
 	done = done && (!w.suite.otherMaximum || c.Shard > 0)
+	for _, g := range w.stored[c.Shard] { // also those that were not named
+		isOutdated := g.Score != nil && (g.Stale() != "" || gradebook.Unreplaced(g) != nil)
+		done = done && !isOutdated
+	}
 	for _, who := range c.share() {
 		g := w.stored[c.Shard][who]
 		if g == nil || g.Override != nil {

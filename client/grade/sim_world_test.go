@@ -146,7 +146,7 @@ func (w *world) results(shard int) string {
 func (w *world) write(path string, apply func() error) error {
 	switch name := filepath.Base(path); {
 	case w.pages:
-	case slices.Contains([]string{gradebook.WorkbookFile, gradebook.ClassPageFile, feedback.StaffFile, gradebook.MatchesFile}, name):
+	case slices.Contains([]string{gradebook.WorkbookFile, gradebook.ClassPageFile, feedback.StaffFile}, name):
 		return nil
 	case name == report.HTMLFile:
 		_ = os.Remove(path) // it has the Markdown, which would look like an edit

@@ -67,11 +67,11 @@ func TestStoredResultsOpen(t *testing.T) {
 			}
 			expect(0, "grade c_young --suite lab.yaml --sandbox none --slow-machine-ok", "(unchanged)")
 			if release != "0.4.0" {
-				expect(0, "grade --suite staff.yaml", "has changed since staff set its score", "score set to 3")
+				expect(2, "grade --suite staff.yaml", "has changed since staff set its score", "score set to 3")
 			}
 			for _, line := range []string{"grade --suite lab.yaml", "grade c_young --suite lab.yaml --sandbox none --slow-machine-ok --again"} {
 				expect(0, line)
-				if roster := testenv.ReadFile(t, dir, "results/class/lab/roster.csv"); !strings.Contains(roster, "Cy,young,5") {
+				if roster := testenv.ReadFile(t, dir, "results/class/lab/upload.csv"); !strings.Contains(roster, "Cy,young,5") {
 					t.Errorf("%s: the confirmed match has no score:\n%s", line, roster)
 				}
 			}
