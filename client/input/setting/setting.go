@@ -24,7 +24,7 @@ import (
 //  5. Describe the field in docs/reference/suites.md.
 //
 // The rest follows from the row: the flags, the suite's field, the commands that repeat a set, the stored run, the
-// fingerprints and the differences that diff lists. The tests of client/cli and client/grade/fingerprint name what is
+// fingerprints and the differences that diff lists. The tests of client/cli and client/grade name what is
 // missing.
 
 // Setting is the bank and the rules of a run. A part with the zero value is one about which nothing was said.

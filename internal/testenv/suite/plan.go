@@ -32,7 +32,7 @@ var samples = map[string][]string{
 // sandboxed are the packages whose tests use the best sandbox that they find. The quick suite of CI has none, so even
 // their quick tests run again. The step container of .ci/run has them too.
 var sandboxed = []string{
-	"client/cli", "client/grade", "client/grade/deps", "client/grade/reference", "client/nodes/launch", "client/support/sandbox",
+	"client/cli", "client/grade", "client/grade/deps", "client/nodes/launch", "client/support/sandbox",
 }
 
 // timed are packages with tests of how long something takes, or of timeouts, which paxbank does not count on an

@@ -1,9 +1,11 @@
-package store
+package grade_test
 
 import (
 	"strings"
 	"testing"
 	"time"
+
+	"paxbank/client/grade/store"
 )
 
 // The hashes are those of the encoding that 0.13.0 used, with Go 1.26.
@@ -23,7 +25,7 @@ func TestHashesOfStoresStayTheSame(t *testing.T) {
 		"106d9c790ba45d66": commands{Console: "# Jos\xe9", Limit: time.Second},
 		"8a7be07f94ad0538": map[string]string{"b": "\xe9", "é<": "", "a": "", "B": ""},
 	} {
-		if got := Hash(value); !strings.HasPrefix(got, want) {
+		if got := store.Hash(value); !strings.HasPrefix(got, want) {
 			t.Errorf("%#v has the hash %s, want %s…", value, got, want)
 		}
 	}

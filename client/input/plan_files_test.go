@@ -1,4 +1,4 @@
-package plan
+package input_test
 
 import (
 	"bytes"
@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"paxbank/client/input/plan"
 )
 
 func TestReadFile(t *testing.T) {
@@ -19,16 +21,16 @@ func TestReadFile(t *testing.T) {
 		if err := os.WriteFile(path, want, 0o644); err != nil {
 			t.Fatal(err)
 		}
-		got, err := ReadFile(path, limit)
+		got, err := plan.ReadFile(path, limit)
 		if ok && (err != nil || !bytes.Equal(got, want)) || !ok && (err == nil || !strings.Contains(err.Error(), "it is larger than 1 MiB, which is the limit")) {
 			t.Errorf("%d bytes: read %d, %v", size, len(got), err)
 		}
 	}
 	// A device reports no size and is read up to the limit.
-	if _, err := ReadFile("/dev/zero", limit); err == nil {
+	if _, err := plan.ReadFile("/dev/zero", limit); err == nil {
 		t.Error("reading /dev/zero reported no error")
 	}
-	if _, err := ReadFile(filepath.Join(dir, "none"), limit); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := plan.ReadFile(filepath.Join(dir, "none"), limit); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("missing file: %v", err)
 	}
 }

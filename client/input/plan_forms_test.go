@@ -1,4 +1,4 @@
-package plan
+package input_test
 
 import (
 	"archive/zip"
@@ -17,6 +17,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"paxbank/client/input/plan"
 	_ "paxbank/client/input/workbook/xlsx"
 
 	"paxbank/client/input/course"
@@ -24,7 +25,7 @@ import (
 )
 
 // understood returns the canonical form of a test set with its expectations and warnings, or the error.
-func understood(t *testing.T, o Options, name string, data []byte, expected ...string) (text, warnings string) {
+func understood(t *testing.T, o plan.Options, name string, data []byte, expected ...string) (text, warnings string) {
 	t.Helper()
 	dir := t.TempDir()
 	err := os.WriteFile(filepath.Join(dir, name), data, 0o644)
@@ -107,7 +108,7 @@ func TestFormsMeanTheSame(t *testing.T) {
 		if seed%8 == 0 {
 			name, data = "t.xlsx", xlsx(t, map[string][][]string{"Tests": rows})
 		}
-		if got, _ := understood(t, Options{}, name, data); got != want {
+		if got, _ := understood(t, plan.Options{}, name, data); got != want {
 			t.Fatalf("seed %d:\n%s\nis read as\n%s", seed, &text, got)
 		}
 	}
@@ -136,7 +137,7 @@ func TestWhatFilesSay(t *testing.T) {
 		{"contradicts the header", one, "Set,Target,Check,Expected\n1,balance,1,7\n"},
 		{"has no rows", one, ""},
 	} {
-		if got, warnings := understood(t, Options{}, "t.csv", []byte(c[1]), c[2:]...); !strings.Contains(got+warnings, c[0]) {
+		if got, warnings := understood(t, plan.Options{}, "t.csv", []byte(c[1]), c[2:]...); !strings.Contains(got+warnings, c[0]) {
 			t.Errorf("%q: want %q in\n%s%s", c[1:], c[0], got, warnings)
 		}
 	}
@@ -157,9 +158,9 @@ func TestHeadersMeanWhatTheySay(t *testing.T) {
 			"Beneficiary No.,Sending Account,Amount\n2,1,3\n5,4,6\n", "# from sender to receiver\n1,2,3\n4,5,6\n"},
 		{"1,(1)\n,(2)\n2,(3)\n", "S.No,Transactions\n1,(1)\n,(2)\n2,(3)\n", "round,Transactions,Hint\n1,(1),(optional)\n,(2),-2\n2,(3)\n", "1,(1)\n#1,(9)\n,(2)\n# 5,(9)\n#,(8)\n2,(3)\n"},
 	} {
-		want, _ := understood(t, Options{}, "t.csv", []byte(group[0]))
+		want, _ := understood(t, plan.Options{}, "t.csv", []byte(group[0]))
 		for _, file := range group[1:] {
-			if got, _ := understood(t, Options{}, "t.csv", []byte(file)); got != want || !strings.HasPrefix(got, "Set Number") {
+			if got, _ := understood(t, plan.Options{}, "t.csv", []byte(file)); got != want || !strings.HasPrefix(got, "Set Number") {
 				t.Errorf("%q is read as\n%s", file, got)
 			}
 		}
@@ -189,7 +190,7 @@ func TestHeadersMeanWhatTheySay(t *testing.T) {
 		{"not a whole number", up, checks + "1,balance,1,7.5\n"},
 		{`its "Notes" begins with #`, up, "Notes," + checks + "#2 of two,1,balance,1,7\n"},
 	} {
-		if got, warnings := understood(t, Options{}, "t.csv", []byte(c[1]), c[2:]...); !strings.Contains(got+warnings, c[0]) {
+		if got, warnings := understood(t, plan.Options{}, "t.csv", []byte(c[1]), c[2:]...); !strings.Contains(got+warnings, c[0]) {
 			t.Errorf("%q: want %q in\n%s%s", c[1:], c[0], got, warnings)
 		}
 	}
@@ -201,7 +202,7 @@ func TestSheetsOfAWorkbook(t *testing.T) {
 		"1,\"(1, 2, 3)\",\n1 balance 1 7 1": {"Read me": {{"Write (s, r, amt)"}}, "Students": {{"1", "Ann"}}, "Week 1": tests, "Week 1 expected": checks, "Expected": {{"1", "balance", "1", "8"}}},
 		"Answers, Tests: choose one":        {"Tests": tests, "Answers": checks},
 	} {
-		if got, _ := understood(t, Options{}, "t.xlsx", xlsx(t, sheets)); !strings.Contains(got, want) {
+		if got, _ := understood(t, plan.Options{}, "t.xlsx", xlsx(t, sheets)); !strings.Contains(got, want) {
 			t.Errorf("want %q in\n%s", want, got)
 		}
 	}
@@ -217,7 +218,7 @@ func TestWorkbooks(t *testing.T) {
 	for sheet, want := range map[string]string{
 		"Good": ",(2),\n,(1002),\n1 balance 1 7 2", "Bad": "t.xlsx:Bad!C3: ", "Formula": "B2 has no saved result", "": "Bad, Formula, Good: choose one", "None": "there is no sheet",
 	} {
-		if got, _ := understood(t, Options{Sheet: sheet}, "t.xlsx", data); !strings.Contains(got, want) {
+		if got, _ := understood(t, plan.Options{Sheet: sheet}, "t.xlsx", data); !strings.Contains(got, want) {
 			t.Errorf("sheet %q: want %q in\n%s", sheet, want, got)
 		}
 	}
@@ -226,7 +227,7 @@ func TestWorkbooks(t *testing.T) {
 	if _, err := w.CreateRaw(&zip.FileHeader{Name: "xl/a.xml", UncompressedSize64: 1 << 30}); err != nil || w.Close() != nil {
 		t.Fatal(err)
 	}
-	if got, _ := understood(t, Options{}, "t.xlsx", large.Bytes()); !strings.Contains(got, "limit") {
+	if got, _ := understood(t, plan.Options{}, "t.xlsx", large.Bytes()); !strings.Contains(got, "limit") {
 		t.Error(got)
 	}
 }
@@ -247,7 +248,7 @@ func BenchmarkSkim(b *testing.B) {
 		}
 		b.Run(strconv.Itoa(n), func(b *testing.B) {
 			for b.Loop() {
-				if _, err := (&Options{}).Skim(path); err != nil {
+				if _, err := (&plan.Options{}).Skim(path); err != nil {
 					b.Fatal(err)
 				}
 			}
@@ -267,7 +268,7 @@ func BenchmarkSkimWithExpected(b *testing.B) {
 		b.Fatal(err)
 	}
 	for b.Loop() {
-		if _, err := (&Options{}).Skim(filepath.Join(dir, "t.csv")); err != nil {
+		if _, err := (&plan.Options{}).Skim(filepath.Join(dir, "t.csv")); err != nil {
 			b.Fatal(err)
 		}
 	}

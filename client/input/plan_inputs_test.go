@@ -1,4 +1,4 @@
-package plan
+package input_test
 
 import (
 	"os"
@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"paxbank/client/input/plan"
 )
 
 // A plan contains an unchanged copy of every file that was read, under its name in a
@@ -23,7 +25,7 @@ func TestInputs(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	options := Options{Topology: []string{"2=" + filepath.Join(dir, "other.yaml")}}
+	options := plan.Options{Topology: []string{"2=" + filepath.Join(dir, "other.yaml")}}
 	p, err := options.Read(filepath.Join(dir, "a.csv"))
 	if err != nil {
 		t.Fatal(err)
@@ -33,7 +35,7 @@ func TestInputs(t *testing.T) {
 		got[in.Name] = string(in.Data)
 	}
 	want := map[string]string{
-		TestSetInput: files["a.csv"], "topology.yaml": files["a.yaml"], "topology-2.yaml": files["other.yaml"], ExpectedInput: files["a.expected.csv"],
+		plan.TestSetInput: files["a.csv"], "topology.yaml": files["a.yaml"], "topology-2.yaml": files["other.yaml"], plan.ExpectedInput: files["a.expected.csv"],
 	}
 	if diff := cmp.Diff(want, got); diff != "" || len(p.Inputs) != len(want) {
 		t.Errorf("%d inputs, -want +got:\n%s", len(p.Inputs), diff)

@@ -1,4 +1,4 @@
-package fingerprint
+package grade_test
 
 import "testing"
 
@@ -69,7 +69,7 @@ func TestFingerprintsOfAReleaseStayValid(t *testing.T) {
 	} {
 		now := usual().with(c.setup).read(t)
 		if got := now.print.Key(); got != c.key {
-			t.Errorf("%s: the key is %s, and was %s. Its parts are %v", name, got, c.key, now.print.parts())
+			t.Errorf("%s: the key is %s, and was %s. Its parts are %+v", name, got, c.key, now.print)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package plan
+package input_test
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"paxbank/client/input/course"
+	"paxbank/client/input/plan"
 	"paxbank/internal/testenv"
 )
 
@@ -22,31 +23,31 @@ func TestWhoChooses(t *testing.T) {
 	yes, no, items, clusters := true, false, int64(800), 5
 	for name, c := range map[string]struct {
 		files map[string]string
-		o     Options
+		o     plan.Options
 		want  string // the bank, or the begin of an error
 	}{
-		"nothing": {nil, Options{}, "Default bank: 3 clusters of 3 nodes, items 1–9000 with a balance of 10, reset before each set"},
-		"console beside": {map[string]string{"t.yaml": "start: ./bank\n"}, Options{},
+		"nothing": {nil, plan.Options{}, "Default bank: 3 clusters of 3 nodes, items 1–9000 with a balance of 10, reset before each set"},
+		"console beside": {map[string]string{"t.yaml": "start: ./bank\n"}, plan.Options{},
 			"Default bank: 3 clusters of 3 nodes, items 1–9000 with a balance of 10, reset before each set"},
-		"course beside": {map[string]string{"t.course.yaml": courseFile}, Options{},
+		"course beside": {map[string]string{"t.course.yaml": courseFile}, plan.Options{},
 			"Bank (t.course.yaml): 2 clusters of 3 nodes, items 1–400 with a balance of 10; set 2: 4 clusters of 3 nodes, items 1–400 with a balance of 10; balances kept from set to set"},
-		"one set": {map[string]string{"t.course.yaml": courseFile}, Options{Sets: "2"}, "Bank (t.course.yaml): 4 clusters of 3 nodes, items 1–400 with a balance of 10, balances kept from set to set"},
-		"flags before the course": {map[string]string{"t.course.yaml": courseFile}, Options{Bank: course.Bank{Items: &items, Clusters: &clusters}, KeepState: &no},
+		"one set": {map[string]string{"t.course.yaml": courseFile}, plan.Options{Sets: "2"}, "Bank (t.course.yaml): 4 clusters of 3 nodes, items 1–400 with a balance of 10, balances kept from set to set"},
+		"flags before the course": {map[string]string{"t.course.yaml": courseFile}, plan.Options{Bank: course.Bank{Items: &items, Clusters: &clusters}, KeepState: &no},
 			"Bank (--clusters, --items, --no-keep-state, t.course.yaml): 5 clusters of 3 nodes, items 1–800 with a balance of 10, reset before each set"},
-		"named course": {map[string]string{"t.course.yaml": "nonsense"}, Options{Course: "sbu-2024-3"}, "Bank (sbu-2024-3): 3 clusters of 3 nodes, items 1–3000 with a balance of 10, balances kept from set to set"},
-		"in braces":    {nil, Options{Course: "{bank: {items: 90}}"}, "Bank (--course): 3 clusters of 3 nodes, items 1–90 with a balance of 10, reset before each set"},
-		"topology beside": {map[string]string{"t.yaml": topology}, Options{KeepState: &yes},
+		"named course": {map[string]string{"t.course.yaml": "nonsense"}, plan.Options{Course: "sbu-2024-3"}, "Bank (sbu-2024-3): 3 clusters of 3 nodes, items 1–3000 with a balance of 10, balances kept from set to set"},
+		"in braces":    {nil, plan.Options{Course: "{bank: {items: 90}}"}, "Bank (--course): 3 clusters of 3 nodes, items 1–90 with a balance of 10, reset before each set"},
+		"topology beside": {map[string]string{"t.yaml": topology}, plan.Options{KeepState: &yes},
 			"Bank (--keep-state, t.yaml): 1 cluster of 3 nodes, items 1–50 with a balance of 10, balances kept from set to set"},
-		"topology and course": {map[string]string{"t.yaml": topology, "t.course.yaml": courseFile}, Options{},
+		"topology and course": {map[string]string{"t.yaml": topology, "t.course.yaml": courseFile}, plan.Options{},
 			"the course t.course.yaml and the topology file t.yaml both describe the bank of t.csv: remove one of them, or choose the file with --topology t.yaml"},
-		"topology and a course without a bank": {map[string]string{"t.yaml": topology, "t.course.yaml": "stuck_after: 90s\n"}, Options{},
+		"topology and a course without a bank": {map[string]string{"t.yaml": topology, "t.course.yaml": "stuck_after: 90s\n"}, plan.Options{},
 			"Bank (t.yaml): 1 cluster of 3 nodes, items 1–50 with a balance of 10, reset before each set"},
-		"chosen topology and course": {map[string]string{"t.yaml": topology, "t.course.yaml": courseFile}, Options{Topology: []string{"t.yaml"}},
+		"chosen topology and course": {map[string]string{"t.yaml": topology, "t.course.yaml": courseFile}, plan.Options{Topology: []string{"t.yaml"}},
 			"Bank (t.yaml): 1 cluster of 3 nodes, items 1–50 with a balance of 10, balances kept from set to set"},
-		"two topologies":   {map[string]string{"t.yaml": topology, "t.topology.yaml": topology}, Options{}, "t.yaml and t.topology.yaml both describe the bank of t.csv: remove one of them"},
-		"unknown course":   {nil, Options{Course: "sbu"}, "course sbu cannot be read: no such file or directory; shipped courses are sbu-2024-1, "},
-		"wrong course":     {map[string]string{"t.course.yaml": "bank: {}\nitem: 3"}, Options{}, `t.course.yaml:2: the course has no field "item"`},
-		"Byzantine course": {nil, Options{Course: "sbu-2025-2"}, "sbu-2025-2: this course is about another protocol"},
+		"two topologies":   {map[string]string{"t.yaml": topology, "t.topology.yaml": topology}, plan.Options{}, "t.yaml and t.topology.yaml both describe the bank of t.csv: remove one of them"},
+		"unknown course":   {nil, plan.Options{Course: "sbu"}, "course sbu cannot be read: no such file or directory; shipped courses are sbu-2024-1, "},
+		"wrong course":     {map[string]string{"t.course.yaml": "bank: {}\nitem: 3"}, plan.Options{}, `t.course.yaml:2: the course has no field "item"`},
+		"Byzantine course": {nil, plan.Options{Course: "sbu-2025-2"}, "sbu-2025-2: this course is about another protocol"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
@@ -76,7 +77,7 @@ func TestSameBank(t *testing.T) {
 	if err := os.WriteFile("t.csv", []byte("1,(1),\n2,(2),\n3,(3),\n4,(4),\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	p, err := (&Options{Course: "{topologies: {2: {clusters: 5}, 3: {clusters: 5}, 4: {clusters: 3}}}"}).Read("t.csv")
+	p, err := (&plan.Options{Course: "{topologies: {2: {clusters: 5}, 3: {clusters: 5}, 4: {clusters: 3}}}"}).Read("t.csv")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -94,7 +95,7 @@ func TestErrorsBesideTheBank(t *testing.T) {
 		if err := os.WriteFile("t.csv", []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		_, err := (&Options{}).Read("t.csv")
+		_, err := (&plan.Options{}).Read("t.csv")
 		return err
 	}
 	const beyond = "1,\"(1, 10000, 2)\",\n,\"(1, 10001, 2)\",\n"
@@ -119,11 +120,11 @@ func TestUnattended(t *testing.T) {
 	if err := os.WriteFile("t.csv", []byte("1,\"(1, 1500, 2)\",\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	p, err := (&Options{}).Read("t.csv")
+	p, err := (&plan.Options{}).Read("t.csv")
 	if err != nil || len(p.Warnings) != 1 || p.Warned != 1 || !strings.HasSuffix(p.Warnings[0], "If that is its bank:\n    paxbank run t.csv --items 3000") {
 		t.Errorf("got %v, %v", p, err)
 	}
-	_, err = (&Options{Unattended: true}).Read("t.csv")
+	_, err = (&plan.Options{Unattended: true}).Read("t.csv")
 	want := `t.csv:1:1: with 9000 items no transfer is between clusters; with 3000 there would be some
 t.csv may be for another bank than this one (the default). Choose:
   the course sbu-2024-3, 3 clusters of 3 nodes, items 1–3000 with a balance of 10, balances kept from set to set:
@@ -136,7 +137,7 @@ t.csv may be for another bank than this one (the default). Choose:
 		t.Errorf("got %v", err)
 	}
 	items := int64(9000)
-	if _, err := (&Options{Unattended: true, Bank: course.Bank{Items: &items}}).Read("t.csv"); err != nil {
+	if _, err := (&plan.Options{Unattended: true, Bank: course.Bank{Items: &items}}).Read("t.csv"); err != nil {
 		t.Errorf("when it is meant: %v", err)
 	}
 }
@@ -149,7 +150,7 @@ func TestFaultBesideTheTestSet(t *testing.T) {
 		"own.csv": "1,(1),\n", "own.course.yaml": "fault: kill\n", "own.yaml": "clusters: [{nodes: [n1], first_item: 1, last_item: 9}]\n",
 	})
 	for _, c := range []struct{ path, course, want string }{{"t.csv", "", "kill"}, {"t.csv", "sbu-2025-3", "kill"}, {"own.csv", "", "kill"}, {"plain.csv", "", ""}} {
-		p, err := (&Options{Course: c.course}).Read(c.path)
+		p, err := (&plan.Options{Course: c.course}).Read(c.path)
 		if err != nil || p.Fault != c.want {
 			t.Errorf("%+v: got %v, %v", c, p, err)
 		}
@@ -165,20 +166,20 @@ func TestTheBankOfTheExpectedFile(t *testing.T) {
 	overdrafts := "1,\"(1, 2, 11)\",\n" + strings.Repeat(",\"(3, 3001, 20)\",\n", 5)
 	for name, c := range map[string]struct {
 		sets, comment string
-		o             Options
+		o             plan.Options
 		want, warning string // want is the bank, or the whole error
 	}{
 		"nothing else": {sets: "1,F(c4.leader),\n", want: "Bank (t.expected.csv): " + recorded + "balances kept from set to set"},
-		"for expect":   {o: Options{SkipExpected: true}, want: "Bank (t.expected.csv): " + recorded + "balances kept from set to set"},
-		"a course without a bank": {o: Options{Course: "{order: serial}"},
+		"for expect":   {o: plan.Options{SkipExpected: true}, want: "Bank (t.expected.csv): " + recorded + "balances kept from set to set"},
+		"a course without a bank": {o: plan.Options{Course: "{order: serial}"},
 			want: "Bank (--course, t.expected.csv): " + recorded + "balances kept from set to set"},
-		"a flag": {o: Options{KeepState: new(false)}, warning: "written with --keep-state, but is now used with --no-keep-state.",
+		"a flag": {o: plan.Options{KeepState: new(false)}, warning: "written with --keep-state, but is now used with --no-keep-state.",
 			want: "Bank (--no-keep-state, t.expected.csv): " + recorded + "reset before each set"},
-		"a course with a bank": {o: Options{Course: "{bank: {clusters: 4}, sets: kept}"}, warning: "with --items 2000 --initial-balance 100, but is now used with --items 9000 --initial-balance 10.",
+		"a course with a bank": {o: plan.Options{Course: "{bank: {clusters: 4}, sets: kept}"}, warning: "with --items 2000 --initial-balance 100, but is now used with --items 9000 --initial-balance 10.",
 			want: "Bank (--course): 4 clusters of 3 nodes, items 1–9000 with a balance of 10, balances kept from set to set"},
-		"a new bank": {o: Options{SkipExpected: true, ReplacesBank: true},
+		"a new bank": {o: plan.Options{SkipExpected: true, ReplacesBank: true},
 			want: "Default bank: 3 clusters of 3 nodes, items 1–9000 with a balance of 10, reset before each set"},
-		"no guess against it": {sets: overdrafts, comment: usual, o: Options{Unattended: true},
+		"no guess against it": {sets: overdrafts, comment: usual, o: plan.Options{Unattended: true},
 			want: "Bank (t.expected.csv): 3 clusters of 3 nodes, items 1–9000 with a balance of 10, reset before each set"},
 		"an item beyond it": {sets: "1,(2500),\n",
 			want: "t.csv:1:4: (2500): unknown item 2500 (items are 1 to 2000)\nthe bank (t.expected.csv) has " + recorded + "balances kept from set to set.\n" +
@@ -217,28 +218,28 @@ func TestARecordThatGivesNoBank(t *testing.T) {
 		ofAllSets = "--no-keep-state (layout 354fd2a7 of my--own.yaml)"
 		ofOneSet  = "--clusters 3 --nodes-per-cluster 3 --items 9000 --initial-balance 10 (layout 354fd2a7 of 2=my.yaml)"
 	)
-	anew := Options{SkipExpected: true, ReplacesBank: true}
+	anew := plan.Options{SkipExpected: true, ReplacesBank: true}
 	for _, c := range []struct {
 		record  string
-		o       Options
+		o       plan.Options
 		refusal string // a part of the error, or "" for none
 	}{
-		{ofAllSets, Options{}, "my--own.yaml described when it was written.\n  To use that bank, give the --topology"},
-		{ofAllSets, Options{Unattended: true}, "give the section the `topology:`"},
-		{ofAllSets, Options{Sets: "1", Course: "{order: serial}"}, "my--own.yaml"},
-		{ofAllSets, Options{Topology: []string{"my.yaml"}}, ""},
-		{ofAllSets, Options{Bank: course.Bank{Clusters: new(1)}}, ""},
+		{ofAllSets, plan.Options{}, "my--own.yaml described when it was written.\n  To use that bank, give the --topology"},
+		{ofAllSets, plan.Options{Unattended: true}, "give the section the `topology:`"},
+		{ofAllSets, plan.Options{Sets: "1", Course: "{order: serial}"}, "my--own.yaml"},
+		{ofAllSets, plan.Options{Topology: []string{"my.yaml"}}, ""},
+		{ofAllSets, plan.Options{Bank: course.Bank{Clusters: new(1)}}, ""},
 		{ofAllSets, anew, ""},
-		{ofOneSet, Options{}, "2=my.yaml"},
-		{ofOneSet, Options{Sets: "1"}, ""},
+		{ofOneSet, plan.Options{}, "2=my.yaml"},
+		{ofOneSet, plan.Options{Sets: "1"}, ""},
 
-		{"--clusters two --items 90", Options{}, `"--clusters two" in the comment`},
-		{"--clusters 2.5", Options{}, `"--clusters 2.5" in the comment`},
-		{"--clusters --items 90", Options{SkipExpected: true}, `"--clusters" in the comment`},
-		{"--cluster 2", Options{Unattended: true}, `"--cluster 2" in the comment`},
-		{"(layout of my.yaml)", Options{}, `"(layout of my.yaml)" in the comment`},
+		{"--clusters two --items 90", plan.Options{}, `"--clusters two" in the comment`},
+		{"--clusters 2.5", plan.Options{}, `"--clusters 2.5" in the comment`},
+		{"--clusters --items 90", plan.Options{SkipExpected: true}, `"--clusters" in the comment`},
+		{"--cluster 2", plan.Options{Unattended: true}, `"--cluster 2" in the comment`},
+		{"(layout of my.yaml)", plan.Options{}, `"(layout of my.yaml)" in the comment`},
 		{"--clusters two", anew, ""},
-		{"--clusters=2 --order free --no-keep-state,,,,", Options{}, ""},
+		{"--clusters=2 --order free --no-keep-state,,,,", plan.Options{}, ""},
 	} {
 		t.Chdir(t.TempDir())
 		testenv.WriteFiles(t, ".", map[string]string{
@@ -256,7 +257,7 @@ func TestTheBankOfASecondDownloadIsNotPassedOver(t *testing.T) {
 	for beside, refused := range map[string]bool{"t.course (1).yaml": true, "t.course.yaml": true, "t (1).course.yaml": false, "u.course.yaml": false} {
 		dir := t.TempDir()
 		testenv.WriteFiles(t, dir, map[string]string{"t (1).csv": "1,(1)\n", beside: "bank: {clusters: 1}\n"})
-		if _, err := new(Options).Read(filepath.Join(dir, "t (1).csv")); (err != nil) != refused || refused && !strings.Contains(err.Error(), beside) {
+		if _, err := new(plan.Options).Read(filepath.Join(dir, "t (1).csv")); (err != nil) != refused || refused && !strings.Contains(err.Error(), beside) {
 			t.Errorf("beside %s: %v", beside, err)
 		}
 	}

@@ -1,4 +1,4 @@
-package reference
+package grade_test
 
 import (
 	"os"
@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"testing"
 
+	"paxbank/client/grade/reference"
 	"paxbank/internal/testenv"
 )
 
@@ -34,11 +35,11 @@ func TestServerOfAnotherUserIsFound(t *testing.T) {
 		}
 	}
 	start("yes")
-	if got := Search(); got != Absent {
+	if got := reference.Search(); got != reference.Absent {
 		t.Errorf("another program: got %d", got)
 	}
 	start(filepath.Join(dir, "paxbank-server"), "--id", "n1", "--listen", "127.0.0.1:0", "--data", "n1")
-	if got := Search(); got != Found {
+	if got := reference.Search(); got != reference.Found {
 		t.Errorf("the server: got %d", got)
 	}
 }

@@ -1,10 +1,11 @@
-package store
+package grade_test
 
 import (
 	"os"
 	"path/filepath"
 	"testing"
 
+	"paxbank/client/grade/store"
 	"paxbank/internal/testenv"
 )
 
@@ -13,12 +14,12 @@ func TestOnlyItsOwnClassRemovesAScratchDirectory(t *testing.T) {
 	original, copied := t.TempDir(), t.TempDir()
 	t.Setenv("TMPDIR", t.TempDir())
 	begin := func(class string) string {
-		lock, err := Lock(class)
+		lock, err := store.Lock(class)
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer Unlock(lock)
-		scratch, err := NewScratch(lock)
+		defer store.Unlock(lock)
+		scratch, err := store.NewScratch(lock)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,9 +1,11 @@
-package roster
+package grade_test
 
 import (
 	"cmp"
 	"strings"
 	"testing"
+
+	"paxbank/client/grade/roster"
 )
 
 func TestWhatIsWritten(t *testing.T) {
@@ -52,12 +54,12 @@ func TestWhatIsWritten(t *testing.T) {
 			upload: "Last Name,First Name,Username,Lab 3 [Total Pts: 10 Score] |5\n",
 		},
 	} {
-		r, err := Parse("export.csv", []byte(c.export), Options{Key: DefaultKey, Column: cmp.Or(c.column, "Lab 3"), Default: c.column == ""})
+		r, err := roster.Parse("export.csv", []byte(c.export), roster.Options{Key: roster.DefaultKey, Column: cmp.Or(c.column, "Lab 3"), Default: c.column == ""})
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
 		r.Replaceable = map[string][]string{"alee": {"4"}}
-		r.Fill([]Submission{{Name: "alee", Score: "7.5"}}, Latest, nil)
+		r.Fill([]roster.Submission{{Name: "alee", Score: "7.5"}}, roster.Latest, nil)
 		var upload strings.Builder
 		if err := r.WriteUpload(&upload); err != nil {
 			t.Fatal(err)

@@ -1,10 +1,11 @@
-package plan
+package input_test
 
 import (
 	"fmt"
 	"testing"
 
 	"paxbank/client/input/course"
+	"paxbank/client/input/plan"
 	"paxbank/internal/testenv"
 )
 
@@ -15,20 +16,20 @@ func TestBlankChoosesAsReadDoes(t *testing.T) {
 		"bank.yaml":    "clusters: [{nodes: [n1, n2, n3], first_item: 1, last_item: 50}]\n",
 		".course.yaml": "bank: {clusters: 7}", // it is beside no test set
 	})
-	chosen := func(p *Plan, err error) string {
+	chosen := func(p *plan.Plan, err error) string {
 		if err != nil {
 			return err.Error()
 		}
 		return fmt.Sprint(p.Sets[0].Topology.Hash(), p.Course, p.Rules, p.Semantics)
 	}
-	choices := []func(*Options){
-		func(o *Options) { o.Course = "{bank: {clusters: 2}, semantics: course}" },
-		func(o *Options) { o.Default = "{bank: {clusters: 4}}" },
-		func(o *Options) { o.Topology = []string{"bank.yaml"} },
-		func(o *Options) { o.Items = new(int64(40)) },
+	choices := []func(*plan.Options){
+		func(o *plan.Options) { o.Course = "{bank: {clusters: 2}, semantics: course}" },
+		func(o *plan.Options) { o.Default = "{bank: {clusters: 4}}" },
+		func(o *plan.Options) { o.Topology = []string{"bank.yaml"} },
+		func(o *plan.Options) { o.Items = new(int64(40)) },
 	}
 	for subset := range 1 << len(choices) {
-		var o Options
+		var o plan.Options
 		for i, choose := range choices {
 			if subset&(1<<i) != 0 {
 				choose(&o)

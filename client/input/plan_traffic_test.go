@@ -1,4 +1,4 @@
-package plan
+package input_test
 
 import (
 	"crypto/sha256"
@@ -8,18 +8,19 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/input/plan"
 	"paxbank/client/input/testset"
 	"paxbank/internal/testenv"
 )
 
-func readRecipe(t *testing.T, text string, o Options) (*Plan, error) {
+func readRecipe(t *testing.T, text string, o plan.Options) (*plan.Plan, error) {
 	t.Helper()
 	dir := t.TempDir()
 	testenv.WriteFiles(t, dir, map[string]string{"t.csv": text})
 	return o.Read(filepath.Join(dir, "t.csv"))
 }
 
-func hasKind(set *Set, kinds ...testset.Kind) bool {
+func hasKind(set *plan.Set, kinds ...testset.Kind) bool {
 	return slices.ContainsFunc(set.Commands, func(c testset.Command) bool { return slices.Contains(kinds, c.Kind) })
 }
 
@@ -32,7 +33,7 @@ func TestTrafficFitsEveryBank(t *testing.T) {
 	for seed, course := range courses {
 		for _, restarts := range []bool{false, true} {
 			recipe := fmt.Sprintf("Traffic Sets,Seed,Restarts,Version\n8,%d,%t,3\n", seed, restarts)
-			p, err := readRecipe(t, recipe, Options{Course: course, Unattended: true})
+			p, err := readRecipe(t, recipe, plan.Options{Course: course, Unattended: true})
 			if err != nil {
 				t.Fatalf("%s: %v", course, err)
 			}
@@ -56,7 +57,7 @@ func TestTrafficFitsEveryBank(t *testing.T) {
 // Other sets would let the sections of every stored grade run again.
 func TestShippedTrafficStaysTheSame(t *testing.T) {
 	for name, want := range map[string]string{"traffic.csv": "0c52aa9e0bdb", "traffic-restarts.csv": "4e0522e0c958"} {
-		p, err := new(Options).Read(filepath.Join("..", "..", "..", "testsets", name))
+		p, err := new(plan.Options).Read(filepath.Join("..", "..", "testsets", name))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -68,7 +69,7 @@ func TestShippedTrafficStaysTheSame(t *testing.T) {
 
 func TestTrafficWithoutVersionKeepsItsSets(t *testing.T) {
 	for row, want := range map[string]string{"7,1,no": "bc978517c83d", "7,2,yes": "71d6776311ff"} {
-		p, err := readRecipe(t, "Traffic Sets,Seed,Restarts\n"+row, Options{})
+		p, err := readRecipe(t, "Traffic Sets,Seed,Restarts\n"+row, plan.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -80,7 +81,7 @@ func TestTrafficWithoutVersionKeepsItsSets(t *testing.T) {
 
 func TestTrafficOfVersion2KeepsItsSets(t *testing.T) {
 	for row, want := range map[string]string{"7,1,no,2": "5fefc24bbe5d", "7,2,yes,2": "ac31ee473c51"} {
-		p, err := readRecipe(t, "Traffic Sets,Seed,Restarts,Version\n"+row, Options{})
+		p, err := readRecipe(t, "Traffic Sets,Seed,Restarts,Version\n"+row, plan.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -102,11 +103,11 @@ func TestBadRecipes(t *testing.T) {
 
 		"Version," + header + "4,1,1,no": `Version is "4", want a number from 1 to 3`,
 	} {
-		if _, err := readRecipe(t, text, Options{}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := readRecipe(t, text, plan.Options{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)
 		}
 	}
-	_, err := readRecipe(t, header+"1,1,no\n", Options{Course: "{bank: {clusters: 1, items: 1}}"})
+	_, err := readRecipe(t, header+"1,1,no\n", plan.Options{Course: "{bank: {clusters: 1, items: 1}}"})
 	if err == nil || !strings.Contains(err.Error(), "at least two items") {
 		t.Errorf("a bank with one item: %v", err)
 	}
@@ -114,7 +115,7 @@ func TestBadRecipes(t *testing.T) {
 
 func TestTrafficSaysWhenABankIsTooSmall(t *testing.T) {
 	for items, want := range map[int]bool{213: true, 216: false} {
-		p, err := readRecipe(t, "Traffic Sets,Seed,Restarts,Version\n1,1,no,2\n", Options{Course: fmt.Sprintf("{bank: {clusters: 3, items: %d}}", items)})
+		p, err := readRecipe(t, "Traffic Sets,Seed,Restarts,Version\n1,1,no,2\n", plan.Options{Course: fmt.Sprintf("{bank: {clusters: 3, items: %d}}", items)})
 		if err != nil {
 			t.Fatal(err)
 		}

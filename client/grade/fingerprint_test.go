@@ -1,4 +1,4 @@
-package fingerprint
+package grade_test
 
 import (
 	"fmt"
@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/grade/fingerprint"
 	"paxbank/client/grade/gradetest"
 	"paxbank/client/grade/intake"
 	"paxbank/client/grade/score"
@@ -74,9 +75,9 @@ func mapping(fields map[string]string) string {
 
 // state is what a grading knows before it runs anything.
 type state struct {
-	rules    Suite
+	rules    fingerprint.Suite
 	sec      *suite.Section
-	print    Fingerprint
+	print    fingerprint.Fingerprint
 	supplied string
 }
 
@@ -93,7 +94,7 @@ func (s setup) read(t *testing.T) state {
 	}
 	read, err := suite.Read(filepath.Join(dir, "suite.yaml"))
 	must(err)
-	rules, err := Read(read)
+	rules, err := fingerprint.Read(read)
 	must(err)
 	supplied, err := intake.SuppliedConsole(read, "ann")
 	must(err)

@@ -1,4 +1,4 @@
-package overview
+package grade_test
 
 import (
 	"bytes"
@@ -9,32 +9,33 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"paxbank/client/grade/gradebook/overview"
 	"paxbank/internal/testenv"
 	"paxbank/internal/viewer/browser"
 )
 
 var awkwardNames = []string{"=1+1", "007", "3-4", "Müller 王", `<img src=x onerror="alert(1)">`, strings.Repeat("long", 50)}
 
-// class has n submissions. Of every ten, the first has no score, and the next three fail set 2.
-func class(n int) *Class {
-	c := &Class{Name: "Lab 3", Max: 10, Sections: []Section{{Name: "Basics", Max: 10, Sets: []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12}}}}
+// overviewClass has n submissions. Of every ten, the first has no score, and the next three fail set 2.
+func overviewClass(n int) *overview.Class {
+	c := &overview.Class{Name: "Lab 3", Max: 10, Sections: []overview.Section{{Name: "Basics", Max: 10, Sets: []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12}}}}
 	for i := range n {
-		s := Submission{Name: fmt.Sprint("student-", i), Status: "graded", Score: new(10.0), Report: "report.html"}
+		s := overview.Submission{Name: fmt.Sprint("student-", i), Status: "graded", Score: new(10.0), Report: "report.html"}
 		if i < len(awkwardNames) {
 			s.Name = awkwardNames[i]
 		}
-		var sets []Set
+		var sets []overview.Set
 		for _, number := range c.Sections[0].Sets {
-			sets = append(sets, Set{Number: number, Verdict: "pass"})
+			sets = append(sets, overview.Set{Number: number, Verdict: "pass"})
 		}
 		switch i % 10 {
 		case 0:
 			s.Score, s.Status, s.Attention, s.Next = nil, "not graded", "a dependency is missing", "Grade again with --fetch."
 			clear(sets)
 		case 1, 2, 3:
-			s.Score, s.Notices, sets[1] = new(9.17), []string{"made executable: run.sh"}, Set{Number: 2, Verdict: "fail", Cause: "money was lost", Note: s.Name}
+			s.Score, s.Notices, sets[1] = new(9.17), []string{"made executable: run.sh"}, overview.Set{Number: 2, Verdict: "fail", Cause: "money was lost", Note: s.Name}
 		}
-		s.Sections = []Result{{s.Score, sets}}
+		s.Sections = []overview.Result{{s.Score, sets}}
 		c.Submissions = append(c.Submissions, s)
 	}
 	return c
@@ -42,7 +43,7 @@ func class(n int) *Class {
 
 func TestWorkbook(t *testing.T) {
 	var file bytes.Buffer
-	if err := class(10).WriteWorkbook(&file); err != nil {
+	if err := overviewClass(10).WriteWorkbook(&file); err != nil {
 		t.Fatal(err)
 	}
 	book, err := excelize.OpenReader(&file)
@@ -75,7 +76,7 @@ func TestPage(t *testing.T) {
 	pages := map[string]string{"report.html": `<title>the report</title><a href="100.html">the class</a>`}
 	for _, n := range []int{10, 100, 600} {
 		var page strings.Builder
-		if err := class(n).WritePage(&page); err != nil {
+		if err := overviewClass(n).WritePage(&page); err != nil {
 			t.Fatal(err)
 		}
 		pages[fmt.Sprint(n, ".html")] = page.String()

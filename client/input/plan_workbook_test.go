@@ -1,10 +1,11 @@
-package plan
+package input_test
 
 import (
 	"fmt"
 	"strings"
 	"testing"
 
+	"paxbank/client/input/plan"
 	"paxbank/internal/testenv"
 )
 
@@ -81,7 +82,7 @@ func TestNothingVanishesFromAWorkbook(t *testing.T) {
 		"hidden answers":            {sheets: []rawSheet{plain, checks("Answers", "hidden")}, want: "1,(1),", warning: `"Answers" seems to have`},
 		"those of a hidden sheet":   {sheets: []rawSheet{plain, {"Old", "hidden", plain.rows, ""}, checks("Old expected", "hidden")}, want: "1,(1),"},
 	} {
-		got, warnings := understood(t, Options{}, "t.xlsx", rawBook(t, c.calculation, c.sheets...))
+		got, warnings := understood(t, plan.Options{}, "t.xlsx", rawBook(t, c.calculation, c.sheets...))
 		if !strings.Contains(got, c.want) || !strings.Contains(warnings, c.warning) || c.warning == "" && warnings != "" {
 			t.Errorf("%s:\n%s\n%s\nwant %q, %q", name, got, warnings, c.want, c.warning)
 		}
@@ -100,7 +101,7 @@ func TestTheBankThatAWorkbookRecords(t *testing.T) {
 	})
 
 	for path, from := range map[string]string{"both.xlsx": "both.xlsx", "t.csv": "t.expected.xlsx"} {
-		p, err := new(Options).Read(path)
+		p, err := new(plan.Options).Read(path)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -119,7 +120,7 @@ func TestATitleInAWorkbookIsFreeText(t *testing.T) {
 	} {
 		tests := rawSheet{name: "Tests", state: "visible", rows: []string{"Set|Transactions|Title", "1|-7\n|" + typed}}
 		testenv.WriteFiles(t, ".", map[string]string{"t.xlsx": string(rawBook(t, "", tests))})
-		p, err := new(Options).Read("t.xlsx")
+		p, err := new(plan.Options).Read("t.xlsx")
 		if err != nil {
 			t.Fatal(err)
 		}

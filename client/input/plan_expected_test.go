@@ -1,10 +1,11 @@
-package plan
+package input_test
 
 import (
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"paxbank/client/input/plan"
 	"paxbank/internal/testenv"
 )
 
@@ -16,7 +17,7 @@ func TestAMisnamedExpectedFileIsNamed(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		testenv.WriteFiles(t, dir, map[string]string{"t.csv": "1,(1)\n", name: "1,balance,1,10\n"})
-		p, err := new(Options).Read(filepath.Join(dir, "t.csv"))
+		p, err := new(plan.Options).Read(filepath.Join(dir, "t.csv"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -26,7 +27,7 @@ func TestAMisnamedExpectedFileIsNamed(t *testing.T) {
 		}
 
 		testenv.WriteFiles(t, dir, map[string]string{"t.expected.csv": "1,balance,1,10\n"})
-		if p, err = new(Options).Read(filepath.Join(dir, "t.csv")); err != nil || p.Overlooked != nil {
+		if p, err = new(plan.Options).Read(filepath.Join(dir, "t.csv")); err != nil || p.Overlooked != nil {
 			t.Errorf("%s beside the right file: %v, %+v", name, err, p)
 		}
 	}
@@ -37,7 +38,7 @@ func TestNoFileBesideATestSetIsPassedOver(t *testing.T) {
 	type files = map[string]string
 	for _, c := range []struct {
 		beside  files
-		options Options
+		options plan.Options
 		want    string // the file that is refused
 	}{
 		{beside: files{"t.expected.csv": rows, "t.expected (1).csv": otherRows}, want: "t.expected (1).csv"},
@@ -49,20 +50,20 @@ func TestNoFileBesideATestSetIsPassedOver(t *testing.T) {
 		{beside: files{"T_Course.yaml": bank}, want: "T_Course.yaml"},
 		{beside: files{"t.course.yaml.txt": bank}, want: "t.course.yaml.txt"},
 		{beside: files{"t.csv.course.yaml": bank}, want: "t.csv.course.yaml"},
-		{beside: files{"t.course.yml": bank}, options: Options{Default: "{}"}, want: "t.course.yml"},
-		{beside: files{"t.course.yml": bank}, options: Options{Unattended: true}, want: "t.course.yml"},
-		{beside: files{"t.course.yml": bank}, options: Options{Default: "t.course.yml"}},
-		{beside: files{"t.course.yml": bank}, options: Options{Course: "{}"}},
+		{beside: files{"t.course.yml": bank}, options: plan.Options{Default: "{}"}, want: "t.course.yml"},
+		{beside: files{"t.course.yml": bank}, options: plan.Options{Unattended: true}, want: "t.course.yml"},
+		{beside: files{"t.course.yml": bank}, options: plan.Options{Default: "t.course.yml"}},
+		{beside: files{"t.course.yml": bank}, options: plan.Options{Course: "{}"}},
 		{beside: files{"t.course.yaml": bank, "t.course (1).yaml": otherBank}, want: "t.course (1).yaml"},
 		{beside: files{"t.course.yaml": bank, "t.course (1).yaml": bank}},
 		{beside: files{"course.yaml": bank}, want: "course.yaml"},
-		{beside: files{"course.yaml": bank}, options: Options{Unattended: true}},
+		{beside: files{"course.yaml": bank}, options: plan.Options{Unattended: true}},
 		{beside: files{"course.txt": "Distributed Systems\n", "t2.course.yml": bank, "topology.yaml": ""}},
 
 		{beside: files{"t.yml": ""}, want: "t.yml"},
 		{beside: files{"t.topology.yml": ""}, want: "t.topology.yml"},
 		{beside: files{"t.yml": "sections: []\n"}},
-		{beside: files{"t.yml": bank}, options: Options{Course: "t.yml"}},
+		{beside: files{"t.yml": bank}, options: plan.Options{Course: "t.yml"}},
 	} {
 		t.Chdir(t.TempDir())
 		testenv.WriteFiles(t, ".", c.beside)
@@ -81,12 +82,12 @@ func TestNoFileBesideATestSetIsPassedOver(t *testing.T) {
 
 func TestAStoredRowWithTwoMeaningsStillOpens(t *testing.T) {
 	dir, row := t.TempDir(), []byte("1,throughput,,>=1.000\n")
-	testenv.WriteFiles(t, dir, map[string]string{TestSetInput: "1,(1)\n"})
-	var p Plan
-	if err := p.ReadRecorded(dir, filepath.Join(dir, ExpectedInput), row); err != nil || p.Warned != 1 || !p.Expected[0].Holds(1) {
+	testenv.WriteFiles(t, dir, map[string]string{plan.TestSetInput: "1,(1)\n"})
+	var p plan.Plan
+	if err := p.ReadRecorded(dir, filepath.Join(dir, plan.ExpectedInput), row); err != nil || p.Warned != 1 || !p.Expected[0].Holds(1) {
 		t.Errorf("stored: %v, warnings %q", err, p.Warnings)
 	}
-	if err := new(Plan).ReadRecorded(dir, "new.csv", row); err == nil {
+	if err := new(plan.Plan).ReadRecorded(dir, "new.csv", row); err == nil {
 		t.Error("a new file with that row is accepted")
 	}
 }
@@ -108,7 +109,7 @@ func TestTheExpectedFileOfASecondDownloadIsNamed(t *testing.T) {
 			files[name] = "1,balance,1,10\n"
 		}
 		testenv.WriteFiles(t, dir, files)
-		p, err := new(Options).Read(filepath.Join(dir, c.testSet))
+		p, err := new(plan.Options).Read(filepath.Join(dir, c.testSet))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,10 +1,11 @@
-package store
+package grade_test
 
 import (
 	"path/filepath"
 	"testing"
 
 	"paxbank/client/grade/score"
+	"paxbank/client/grade/store"
 	"paxbank/client/judge/result"
 	"paxbank/internal/testenv"
 )
@@ -14,7 +15,7 @@ func TestOldConfirmationsGetTheirVerdicts(t *testing.T) {
 	dir := t.TempDir()
 	testenv.WriteFiles(t, dir, map[string]string{"grade.json": `{"schema": "` + score.Schema + `",
 		"sections": [{` + runs + `, "replacement": {` + runs + `}}], "kept": [{` + runs + `}]}`})
-	g, err := Read(filepath.Join(dir, "grade.json"))
+	g, err := store.Read(filepath.Join(dir, "grade.json"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package disk
+package grade_test
 
 import (
 	"io"
@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"paxbank/client/grade/disk"
 	"paxbank/internal/testenv"
 )
 
@@ -28,9 +29,9 @@ func TestPublishKeepsOnlyWhatAPersonHasChanged(t *testing.T) {
 		}
 		var write func(io.Writer) error
 		if step.content != "" {
-			write = Writing([]byte(step.content))
+			write = disk.Writing([]byte(step.content))
 		}
-		notes, err := Publish(dir, Output{Name: "book.csv", Write: write})
+		notes, err := disk.Publish(dir, disk.Output{Name: "book.csv", Write: write})
 		if got, _ := os.ReadFile(path); err != nil || string(got) != step.content || (notes == nil) != (step.copy == "") {
 			t.Fatalf("%v: the file has %q; %q, %v", step, got, notes, err)
 		}

@@ -1,4 +1,4 @@
-package intake
+package grade_test
 
 import (
 	"archive/tar"
@@ -9,13 +9,14 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/grade/intake"
 	"paxbank/internal/testenv"
 )
 
 func TestDownloadThatCannotBeReadWhole(t *testing.T) {
 	var large, deflate64 strings.Builder
 	headers, raw := tar.NewWriter(&large), zip.NewWriter(&deflate64)
-	if err := headers.WriteHeader(&tar.Header{Name: "ann/data", Size: maxDownloadBytes + 1}); err != nil {
+	if err := headers.WriteHeader(&tar.Header{Name: "ann/data", Size: 64<<30 + 1}); err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"ann/main.go", "bob/main.go"} {
@@ -32,7 +33,7 @@ func TestDownloadThatCannotBeReadWhole(t *testing.T) {
 		if err := os.WriteFile(path, []byte(archive), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		if _, _, err := Collect([]string{path}, BulkAuto, Known{}); err == nil || !strings.Contains(err.Error(), "all.tar is refused") || !strings.Contains(err.Error(), want) {
+		if _, _, err := intake.Collect([]string{path}, intake.BulkAuto, intake.Known{}); err == nil || !strings.Contains(err.Error(), "all.tar is refused") || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %s", err, want)
 		}
 	}
@@ -47,7 +48,7 @@ func TestStudentCannotHandInAClass(t *testing.T) {
 		"late|leeann_11|wubo_12": {"all.zip": class, "late.zip": project},
 	} {
 		var names []string
-		for _, s := range collect(t, handedIn, BulkAuto) {
+		for _, s := range collect(t, handedIn, intake.BulkAuto) {
 			names = append(names, s.Name)
 		}
 		if got := strings.Join(names, "|"); got != want {
@@ -58,9 +59,9 @@ func TestStudentCannotHandInAClass(t *testing.T) {
 
 func TestOneSubmissionOverItsLimit(t *testing.T) {
 	class := testenv.TarGz(t, files{"ann/main.go": strings.Repeat("0", 1<<20), "bob/main.go": "b", "bob/same": "-> main.go"})
-	found := collect(t, files{"all.tgz": class}, BulkAuto)
+	found := collect(t, files{"all.tgz": class}, intake.BulkAuto)
 	defer found[0].Release()
-	if _, _, err := found[0].Unpack(t.TempDir(), small); !errors.Is(err, ErrTooLarge) {
+	if _, _, err := found[0].Unpack(t.TempDir(), small); !errors.Is(err, intake.ErrTooLarge) {
 		t.Errorf("ann: %v", err)
 	}
 	if dir, _, err := found[1].Unpack(t.TempDir(), small); err != nil || testenv.ReadFile(t, dir, "same") != "b" {
@@ -81,7 +82,7 @@ func TestFilesGetBackTheirNames(t *testing.T) {
 		"main.go":                    {"12-34 - Ann Lee - Oct 5, 2025 1159 PM - main.go": ""},
 		"main-1.go, from Blackboard": {"L_al_attempt_2025-10-05-23-59-01_main-1.go": ""},
 	} {
-		s := collect(t, handedIn, BulkAuto)[0]
+		s := collect(t, handedIn, intake.BulkAuto)[0]
 		s.Commands = "python3 lab-3.py"
 		dir, _, err := s.Unpack(t.TempDir(), small)
 		if want, _, _ = strings.Cut(want, ","); err != nil || listFiles(t, dir) != want || testenv.ReadFile(t, dir, strings.Fields(want)[0]) != "" {

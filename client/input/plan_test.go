@@ -1,13 +1,15 @@
-package plan
+package input_test
 
 import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"paxbank/client/input/plan"
 )
 
 func TestParseSets(t *testing.T) {
-	wanted, err := ParseSets("1, 4-6,9")
+	wanted, err := plan.ParseSets("1, 4-6,9")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -21,7 +23,7 @@ func TestParseSets(t *testing.T) {
 		t.Errorf("sets %s", got)
 	}
 	for _, bad := range []string{"a", "3-1", "1,,2", "-", "1-"} {
-		if _, err := ParseSets(bad); err == nil {
+		if _, err := plan.ParseSets(bad); err == nil {
 			t.Errorf("--sets %s was accepted", bad)
 		}
 	}
@@ -33,7 +35,7 @@ func FuzzParseSets(f *testing.F) {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
-		wanted, err := ParseSets(s)
+		wanted, err := plan.ParseSets(s)
 		if err != nil {
 			if strings.Contains(s, "\n") {
 				return

@@ -1,4 +1,4 @@
-package intake
+package grade_test
 
 import (
 	"io/fs"
@@ -7,19 +7,20 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/grade/intake"
 	"paxbank/internal/testenv"
 )
 
 type files = map[string]string
 
-var small = Limits{Bytes: 10_000, Files: 20}
+var small = intake.Limits{Bytes: 10_000, Files: 20}
 
-func collect(t *testing.T, handedIn files, bulk Bulk) []Submission {
+func collect(t *testing.T, handedIn files, bulk intake.Bulk) []intake.Submission {
 	t.Helper()
 	dir := t.TempDir()
 	testenv.WriteFiles(t, dir, handedIn)
 	paths, _ := filepath.Glob(filepath.Join(dir, "*"))
-	submissions, _, err := Collect(paths, bulk, Known{})
+	submissions, _, err := intake.Collect(paths, bulk, intake.Known{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,11 +63,11 @@ func TestLayouts(t *testing.T) {
 		{download(files{"export/submission_1/main.go": "", "export/submission_metadata.yml": ""}), "submission_1"},
 	} {
 		var names []string
-		for _, s := range collect(t, c.handedIn, BulkAuto) {
+		for _, s := range collect(t, c.handedIn, intake.BulkAuto) {
 			names = append(names, s.Name)
 			dir, _, err := s.Unpack(t.TempDir(), small)
 			if err == nil {
-				_, err = os.Stat(filepath.Join(dir, Unwrap(dir, ""), "main.go"))
+				_, err = os.Stat(filepath.Join(dir, intake.Unwrap(dir, ""), "main.go"))
 			}
 			if err != nil {
 				t.Errorf("%s: %v", s.Name, err)
@@ -77,7 +78,7 @@ func TestLayouts(t *testing.T) {
 		}
 	}
 	two := testenv.Zip(t, files{"x.zip": zip, "y.zip": zip})
-	for bulk, want := range map[Bulk]int{BulkAuto: 2, BulkYes: 4} {
+	for bulk, want := range map[intake.Bulk]int{intake.BulkAuto: 2, intake.BulkYes: 4} {
 		if got := collect(t, files{"a.zip": two, "b.zip": two}, bulk); len(got) != want {
 			t.Errorf("bulk %s: %v, want %d submissions", bulk, got, want)
 		}
@@ -86,7 +87,8 @@ func TestLayouts(t *testing.T) {
 
 func TestBadArchives(t *testing.T) {
 	nested := testenv.Zip(t, files{"main.go": ""})
-	for range maxNesting {
+	const mostArchives = 3 // around a project
+	for range mostArchives {
 		nested = testenv.Zip(t, files{"a.zip": nested})
 	}
 	for archive, want := range map[string]string{
@@ -97,7 +99,7 @@ func TestBadArchives(t *testing.T) {
 		testenv.TarGz(t, files{"a": "-> .", "a/b": "-> ..", "b/out": ""}):  "a.zip: ",
 	} {
 		scratch := t.TempDir()
-		if _, _, err := collect(t, files{"a.zip": archive}, BulkAuto)[0].Unpack(scratch, small); err == nil || !strings.Contains(err.Error(), want) {
+		if _, _, err := collect(t, files{"a.zip": archive}, intake.BulkAuto)[0].Unpack(scratch, small); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %s", err, want)
 		}
 		if _, err := os.Stat(filepath.Join(scratch, "out")); err == nil {
@@ -109,7 +111,7 @@ func TestBadArchives(t *testing.T) {
 func TestNoEntryLeavesItsFolder(t *testing.T) {
 	outside := t.TempDir()
 	archive := testenv.TarGz(t, files{"../up": "", outside + "/abs": "", "link": "-> " + outside, "link/f": "", "main.go": "", "same": "-> main.go"})
-	dir, notes, err := collect(t, files{"a.tgz": archive}, BulkAuto)[0].Unpack(t.TempDir(), small)
+	dir, notes, err := collect(t, files{"a.tgz": archive}, intake.BulkAuto)[0].Unpack(t.TempDir(), small)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -129,7 +131,7 @@ func TestUnwrap(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		testenv.WriteFiles(t, dir, files{c.file: "", "README.md": ""})
-		if got := Unwrap(dir, c.commands); got != c.want {
+		if got := intake.Unwrap(dir, c.commands); got != c.want {
 			t.Errorf("%+v: got %s", c, got)
 		}
 	}
@@ -140,7 +142,7 @@ func TestRepair(t *testing.T) {
 	untouched := files{"data.csv": "a\r\n", "main.rs": "#![allow(unused)]\r\n", "packed.sh": "#!/bin/sh\n\x00\r\n"}
 	testenv.WriteFiles(t, dir, untouched)
 	testenv.WriteFiles(t, dir, files{"start": "\ufeff#!/bin/sh\r\necho ok\r\n", "._Main.java": ""})
-	notes, err := Repair(dir)
+	notes, err := intake.Repair(dir)
 	want := "converted from Windows line endings: start|made executable: packed.sh, start|removed system files: ._Main.java"
 	if err != nil || strings.Join(notes, "|") != want {
 		t.Errorf("%q, %v", notes, err)
@@ -159,7 +161,7 @@ func FuzzArchive(f *testing.F) {
 	f.Add(testenv.Zip(f, files{"a/main.go": "", "b.zip": ""}))
 	f.Add(testenv.TarGz(f, files{"a/main.go": "", "b": "-> a"}))
 	f.Fuzz(func(t *testing.T, archive string) {
-		for _, s := range collect(t, files{"a.zip": archive}, BulkAuto) {
+		for _, s := range collect(t, files{"a.zip": archive}, intake.BulkAuto) {
 			scratch := t.TempDir()
 			if dir, _, err := s.Unpack(scratch, small); !filepath.IsLocal(s.Name) || err == nil && filepath.Dir(dir) != scratch {
 				t.Errorf("%q was unpacked to %s", s.Name, dir)
@@ -175,7 +177,7 @@ func TestAFolderOfProjectsGetsAHint(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		testenv.WriteFiles(t, dir, content)
-		found, notes, err := Collect([]string{filepath.Join(dir, "class")}, BulkAuto, Known{})
+		found, notes, err := intake.Collect([]string{filepath.Join(dir, "class")}, intake.BulkAuto, intake.Known{})
 		if err != nil || len(found) != 1 || strings.Contains(strings.Join(notes, ""), "class/*") != hint {
 			t.Errorf("%v: %d submissions, %q, %v", content, len(found), notes, err)
 		}

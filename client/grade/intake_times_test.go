@@ -1,4 +1,4 @@
-package intake
+package grade_test
 
 import (
 	"archive/zip"
@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/grade/intake"
 	"paxbank/client/grade/suite"
 )
 
@@ -27,9 +28,9 @@ func TestTheCopyOfAnArchiveKeepsTimes(t *testing.T) {
 		must(err)
 	}
 	must(errors.Join(archive.Close(), file.Close()))
-	dir, _, err := Submission{Parts: []Part{{Path: file.Name()}}}.Unpack(t.TempDir(), Limits{Bytes: 1 << 20, Files: 9})
+	dir, _, err := intake.Submission{Parts: []intake.Part{{Path: file.Name()}}}.Unpack(t.TempDir(), intake.Limits{Bytes: 1 << 20, Files: 9})
 	must(err)
-	files, err := Scan(dir, suite.Limits{Bytes: 1 << 20, Files: 9})
+	files, err := intake.Scan(dir, suite.Limits{Bytes: 1 << 20, Files: 9})
 	must(err)
 	work := t.TempDir()
 	must(files.CopyTo(dir, work))

@@ -1,4 +1,4 @@
-package intake
+package grade_test
 
 import (
 	"errors"
@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/intake"
 	"paxbank/client/grade/score"
 	"paxbank/client/grade/suite"
 	"paxbank/internal/testenv"
@@ -28,7 +29,7 @@ func TestScan(t *testing.T) {
 		t.Fatal(err)
 	}
 	limits := suite.Limits{Bytes: 1 << 20, Files: 100}
-	h, err := Scan(dir, limits)
+	h, err := intake.Scan(dir, limits)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +48,7 @@ func TestScan(t *testing.T) {
 	if err := h.CopyTo(dir, to); err != nil {
 		t.Fatal(err)
 	}
-	copied, err := Scan(to, limits)
+	copied, err := intake.Scan(to, limits)
 	if err != nil || copied.Hash != h.Hash || len(copied.Notices) != 0 {
 		t.Errorf("the copy differs: %v, %v", copied, err)
 	}
@@ -64,14 +65,14 @@ func TestScan(t *testing.T) {
 			return errors.Join(os.Remove(filepath.Join(to, "inside")), os.Symlink("src", filepath.Join(to, "inside")))
 		},
 	} {
-		before, err := Scan(to, limits)
+		before, err := intake.Scan(to, limits)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if err := change(); err != nil {
 			t.Fatal(err)
 		}
-		if after, err := Scan(to, limits); err != nil || after.Hash == before.Hash {
+		if after, err := intake.Scan(to, limits); err != nil || after.Hash == before.Hash {
 			t.Errorf("a changed %s gives the same hash (%v)", what, err)
 		}
 	}
@@ -83,7 +84,7 @@ func TestScan(t *testing.T) {
 		{suite.Limits{Bytes: 1 << 20, Files: 2}, "it has more than 2 files"},
 	} {
 		var no *score.RejectedError
-		if _, err := Scan(dir, c.limits); !errors.As(err, &no) || no.Why != c.want {
+		if _, err := intake.Scan(dir, c.limits); !errors.As(err, &no) || no.Why != c.want {
 			t.Errorf("%+v: %v, want %q", c.limits, err, c.want)
 		}
 	}
@@ -91,10 +92,10 @@ func TestScan(t *testing.T) {
 
 func TestOnlyALimitThatTheSuiteNamesRejects(t *testing.T) {
 	onlyBytes := suite.Limits{FilesByDefault: true}
-	if _, rejected := errors.AsType[*score.RejectedError](TooLarge(onlyBytes)); !rejected {
-		t.Errorf("too large: %v", TooLarge(onlyBytes))
+	if _, rejected := errors.AsType[*score.RejectedError](intake.TooLarge(onlyBytes)); !rejected {
+		t.Errorf("too large: %v", intake.TooLarge(onlyBytes))
 	}
-	if held, _ := errors.AsType[*score.HeldError](TooManyFiles(onlyBytes)); held == nil || held.Reason != score.DefaultSize {
-		t.Errorf("too many files: %v", TooManyFiles(onlyBytes))
+	if held, _ := errors.AsType[*score.HeldError](intake.TooManyFiles(onlyBytes)); held == nil || held.Reason != score.DefaultSize {
+		t.Errorf("too many files: %v", intake.TooManyFiles(onlyBytes))
 	}
 }

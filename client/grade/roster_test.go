@@ -1,4 +1,4 @@
-package roster
+package grade_test
 
 import (
 	"cmp"
@@ -10,18 +10,19 @@ import (
 	"testing"
 
 	"paxbank/client/grade/identity"
+	"paxbank/client/grade/roster"
 )
 
-// class returns the submissions with these names in a download, with the scores 1, 2 and so on. A name that begins
+// rosterClass returns the submissions with these names in a download, with the scores 1, 2 and so on. A name that begins
 // with "old:" is that of a class without identities.
-func class(metadata string, files ...string) (all []Submission) {
+func rosterClass(metadata string, files ...string) (all []roster.Submission) {
 	names := slices.Clone(files)
 	if metadata != "" {
 		names = append(names, "submission_metadata.yml")
 	}
 	found, _ := identity.Recognise(identity.Place{Names: names, Read: func(string) ([]byte, error) { return []byte(metadata), nil }})
 	for i, file := range files {
-		s := Submission{Name: file, Identity: found[file].Identity, Score: fmt.Sprint(i + 1)}
+		s := roster.Submission{Name: file, Identity: found[file].Identity, Score: fmt.Sprint(i + 1)}
 		if name, old := strings.CutPrefix(file, "old:"); old {
 			s.Name, s.Identity, s.Inferred = name, identity.FromName(name), true
 		} else if s.Identity.Site != "" {
@@ -33,14 +34,14 @@ func class(metadata string, files ...string) (all []Submission) {
 }
 
 // outcome returns for each row its score, ? for a proposal, or - for neither.
-func outcome(matches []Match) string {
+func outcome(matches []roster.Match) string {
 	rows := map[int]string{}
 	for _, m := range matches {
 		switch {
 		case m.Line == 0:
-		case m.Status == Filled || m.Status == Replaced:
+		case m.Status == roster.Filled || m.Status == roster.Replaced:
 			rows[m.Line] = m.Score
-		case m.Status == Proposed:
+		case m.Status == roster.Proposed:
 			rows[m.Line] = cmp.Or(rows[m.Line], "?")
 		default:
 			rows[m.Line] = cmp.Or(rows[m.Line], "-")
@@ -67,7 +68,7 @@ func TestMatches(t *testing.T) {
 	for name, c := range map[string]struct {
 		export, key, metadata string
 		files                 []string
-		attempts              Attempts
+		attempts              roster.Attempts
 		confirmed             rows
 		want                  string
 	}{
@@ -105,8 +106,8 @@ func TestMatches(t *testing.T) {
 		"the class shows the account":   {export: okafors, files: []string{"Hw_3_r_okafor" + first, "Hw_3_vance" + first}, want: "- 1 2"},
 		"nothing shows the account":     {export: okafors, files: []string{"Hw_r_okafor" + first}, want: "? ? -"},
 		"the latest attempt":            {export: okafors, files: []string{"L_vance" + next, "L_vance" + first}, want: "- - 1"},
-		"the first attempt":             {export: okafors, files: []string{"L_vance" + first, "L_vance" + next}, attempts: First, want: "- - 1"},
-		"the best attempt":              {export: okafors, files: []string{"L_vance" + next, "L_vance" + first}, attempts: Best, want: "- - 2"},
+		"the first attempt":             {export: okafors, files: []string{"L_vance" + first, "L_vance" + next}, attempts: roster.First, want: "- - 1"},
+		"the best attempt":              {export: okafors, files: []string{"L_vance" + next, "L_vance" + first}, attempts: roster.Best, want: "- - 2"},
 		"Gradescope into Canvas":        {export: canvas, metadata: annAndBo, files: []string{"submission_9"}, want: "1 1"},
 		"Gradescope without metadata":   {export: "Name,SID,Submission ID\nAnn Lee,9,8\nBo Wu,1,9\nCy Ng,2,9\n", files: []string{"submission_9"}, want: "- 1 1"},
 		"a submitter's ids in two rows": {export: "SID,Email\n42,x@example.edu\n7,alee@example.edu\n", metadata: annAndBo, files: []string{"submission_9"}, want: "? ?"},
@@ -125,12 +126,12 @@ func TestMatches(t *testing.T) {
 		"staff choose an attempt": {export: okafors, files: []string{"L_vance" + next, "L_vance" + first}, confirmed: rows{"vance_2026-03-01-10-00-00": {"vance"}}, want: "- - 2"},
 		"staff name the student":  {export: okafors, files: []string{"L_tv" + next, "L_tv" + first}, confirmed: rows{"tv_2026-03-01-10-00-00": {"vance"}}, want: "- - 1"},
 	} {
-		r, err := Parse("r.csv", []byte(c.export), Options{Key: cmp.Or(c.key, DefaultKey), Column: "Lab 3"})
+		r, err := roster.Parse("r.csv", []byte(c.export), roster.Options{Key: cmp.Or(c.key, roster.DefaultKey), Column: "Lab 3"})
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 			continue
 		}
-		matches := r.Fill(class(c.metadata, c.files...), c.attempts, c.confirmed)
+		matches := r.Fill(rosterClass(c.metadata, c.files...), c.attempts, c.confirmed)
 		if got := outcome(matches); got != c.want {
 			t.Errorf("%s: %s, want %s\n%+v", name, got, c.want, matches)
 		}
@@ -152,7 +153,7 @@ func TestColumns(t *testing.T) {
 		"ID,Name,Lab 3,Bestwertung\nTeilnehmer/in1,A B,,\"20,00\"\n":                     "Lab 3, 20,00",
 		"ID,Lab 3,Lab 4\na,,20\n":                                                        "Lab 3, ",
 	} {
-		r, err := Parse("r.csv", []byte(export), Options{Key: DefaultKey, Column: "Lab 3", Max: "100"})
+		r, err := roster.Parse("r.csv", []byte(export), roster.Options{Key: roster.DefaultKey, Column: "Lab 3", Max: "100"})
 		if err != nil {
 			t.Errorf("%s: %v", export, err)
 		} else if got := map[bool]string{true: "added "}[r.Added] + r.Column + ", " + r.Max; got != want {
@@ -171,13 +172,13 @@ func TestCells(t *testing.T) {
 		"Nom,Prénom,Compte,Lab 3 [Points : 9] |1\nA,B,a,À noter\nC,D,b,À noter\n": "Nom,Prénom,Compte,Lab 3 [Points : 9] |1\nA,B,a,7.5\nC,D,b,0\n[replaced replaced]",
 		"Username,Lab 3 [Total Pts: 9] |1\na,Exempt\nb,Exempt\n":                  "Username,Lab 3 [Total Pts: 9] |1\n[left as it was left as it was]",
 	} {
-		r, err := Parse("r.csv", []byte(in), Options{Key: DefaultKey, Column: "Lab 3"})
+		r, err := roster.Parse("r.csv", []byte(in), roster.Options{Key: roster.DefaultKey, Column: "Lab 3"})
 		if err != nil {
 			t.Fatal(err)
 		}
 		r.Replaceable = map[string][]string{"a": {"9.5"}, "b": {"85"}}
-		var statuses []Status
-		for _, m := range r.Fill([]Submission{{Name: "a", Score: "7.5"}, {Name: "b", Score: "0"}, {Name: "c"}}, Latest, nil) {
+		var statuses []roster.Status
+		for _, m := range r.Fill([]roster.Submission{{Name: "a", Score: "7.5"}, {Name: "b", Score: "0"}, {Name: "c"}}, roster.Latest, nil) {
 			if m.Line > 0 {
 				statuses = append(statuses, m.Status)
 			}
@@ -193,11 +194,11 @@ func TestBadRosters(t *testing.T) {
 	for in, want := range map[string]string{
 		"": "no column", "Wer,Was\n": `it has ["Wer" "Was"]`, "ID,id\n": "several", "ID,Lab 3 (1),Lab 3 (2)\n": "whole heading", "PK\x03\x04\x00": "not text",
 	} {
-		if _, err := Parse("r.csv", []byte(in), Options{Key: DefaultKey, Column: "Lab 3"}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := roster.Parse("r.csv", []byte(in), roster.Options{Key: roster.DefaultKey, Column: "Lab 3"}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %s", in, err, want)
 		}
 	}
-	if _, err := Parse("r.csv", []byte("ID,Email\na,a@example.edu\n"), Options{Key: DefaultKey, Column: "Email"}); err == nil {
+	if _, err := roster.Parse("r.csv", []byte("ID,Email\na,a@example.edu\n"), roster.Options{Key: roster.DefaultKey, Column: "Email"}); err == nil {
 		t.Error("scores may replace the addresses")
 	}
 }
@@ -208,13 +209,13 @@ func FuzzFill(f *testing.F) {
 	f.Add("a,b,c,d [Total Pts: 1] |1\n1,2,x_y,\n", "L_x_y_attempt_2026-03-01-10-00-00_a.zip")
 	f.Add("a,b,c,d\n#1,x,y,#\n", "1-2 - y x - Mar 1, 2026 402 PM")
 	f.Fuzz(func(t *testing.T, in, file string) {
-		r, err := Parse("r.csv", []byte(in), Options{Key: DefaultKey, Column: "Score"})
+		r, err := roster.Parse("r.csv", []byte(in), roster.Options{Key: roster.DefaultKey, Column: "Score"})
 		if err != nil {
 			return
 		}
-		all := class("", file)
-		isListed := func(m Match) bool { return m.Submission == all[0].Name }
-		if !slices.ContainsFunc(r.Fill(all, Latest, nil), isListed) || r.WriteUpload(io.Discard) != nil {
+		all := rosterClass("", file)
+		isListed := func(m roster.Match) bool { return m.Submission == all[0].Name }
+		if !slices.ContainsFunc(r.Fill(all, roster.Latest, nil), isListed) || r.WriteUpload(io.Discard) != nil {
 			t.Error("the submission is not listed, or the roster is not written")
 		}
 	})

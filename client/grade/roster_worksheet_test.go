@@ -1,9 +1,11 @@
-package roster
+package grade_test
 
 import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"paxbank/client/grade/roster"
 )
 
 func TestWorksheetInAnyLanguage(t *testing.T) {
@@ -29,7 +31,7 @@ Participant 6,F,No submission - overdue: 2 days,5,10,No,-,-,TIME,-
 		},
 	} {
 		translate := strings.NewReplacer(words...).Replace
-		r, err := Parse("ws.csv", []byte(translate(english)), Options{Key: DefaultKey, Column: "Lab", Default: true})
+		r, err := roster.Parse("ws.csv", []byte(translate(english)), roster.Options{Key: roster.DefaultKey, Column: "Lab", Default: true})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -37,7 +39,7 @@ Participant 6,F,No submission - overdue: 2 days,5,10,No,-,-,TIME,-
 		for i, name := range "ABCD" {
 			folders = append(folders, fmt.Sprintf("%c_%d_assignsubmission_file", name, i+1))
 		}
-		for _, m := range r.Fill(class("", folders...), Latest, nil) {
+		for _, m := range r.Fill(rosterClass("", folders...), roster.Latest, nil) {
 			text := ""
 			for word, holds := range map[string]bool{"remark": m.SiteStatus != "", "late": m.Late, "locked": m.Locked} {
 				if holds {

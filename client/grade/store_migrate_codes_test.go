@@ -1,10 +1,11 @@
-package store
+package grade_test
 
 import (
 	"path/filepath"
 	"testing"
 
 	"paxbank/client/grade/score"
+	"paxbank/client/grade/store"
 	"paxbank/internal/testenv"
 )
 
@@ -12,8 +13,8 @@ import (
 func readOld(t *testing.T, ofGrade, section string) *score.Grade {
 	t.Helper()
 	dir := t.TempDir()
-	testenv.WriteFiles(t, dir, map[string]string{GradeFile: `{"schema": "` + score.Schema + `", ` + ofGrade + ` "sections": [{` + section + `}]}`})
-	g, err := Read(filepath.Join(dir, GradeFile))
+	testenv.WriteFiles(t, dir, map[string]string{store.GradeFile: `{"schema": "` + score.Schema + `", ` + ofGrade + ` "sections": [{` + section + `}]}`})
+	g, err := store.Read(filepath.Join(dir, store.GradeFile))
 	if err != nil {
 		t.Fatal(err)
 	}
