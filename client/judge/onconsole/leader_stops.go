@@ -7,6 +7,7 @@ import (
 	"paxbank/client/input/faults"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/finding"
+	"paxbank/client/judge/gap"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/support/lists"
@@ -34,10 +35,7 @@ func checkLeaderStops(ev *Evidence) (notShown int, doubt *finding.Finding) {
 		return 0, &f
 	}
 
-	// Either kind of trace is enough. A view does not say which LF it follows, so only the numbers are compared.
-	if withoutView := len(stops) - countReelections(ev); withoutView > 0 {
-		notShown = min(withoutView, countStopsWithoutEffect(ev.Set, stops))
-	}
+	notShown = countStopsWithoutTrace(ev, stops)
 	if notShown == 0 || !ev.Set.Rules.LeaderStopsShown {
 		return notShown, nil
 	}
@@ -46,6 +44,22 @@ func checkLeaderStops(ev *Evidence) (notShown int, doubt *finding.Finding) {
 	f.Explain("the course requires that LF is shown by a node that stays behind, a refused transfer or a new view; "+
 		"%d of %d are not", notShown, len(stops))
 	return notShown, &f
+}
+
+// LeaderStopsNotShown counts, as a gap, the LFs that have left no trace in a set that has not passed. Such a set can
+// still earn the points of some expected rows.
+func LeaderStopsNotShown(ev *Evidence) (gaps finding.Results) {
+	gaps.NotJudged(gap.LeaderStop, countStopsWithoutTrace(ev, leaderStopsThatMatter(ev)))
+	return gaps
+}
+
+// countStopsWithoutTrace returns how many of the LFs at some positions have left neither kind of trace.
+func countStopsWithoutTrace(ev *Evidence, stops []int) int {
+	withoutView := countStopsWithoutView(ev, stops)
+	if withoutView == 0 {
+		return 0
+	}
+	return min(withoutView, countStopsWithoutEffect(ev, stops))
 }
 
 // noCluster is the cluster of an LF that is assumed to stop nobody. Such an LF still ends its batch.
@@ -82,8 +96,9 @@ func leaderStopsThatMatter(ev *Evidence) (positions []int) {
 const maxSearchedStops = 16
 
 // countStopsWithoutEffect returns how many of the leader failures (LF) at some positions can be assumed to stop nobody,
-// all at once, while an execution may still explain the output. Those beyond maxSearchedStops count without a search.
-func countStopsWithoutEffect(set *record.Set, stops []int) (count int) {
+// all at once, while an execution may explain as much of the output. Those beyond maxSearchedStops count without a search.
+func countStopsWithoutEffect(ev *Evidence, stops []int) (count int) {
+	set := ev.Set
 	withFewerStops := *set
 	withFewerStops.Set.Commands = slices.Clone(set.Set.Commands)
 
@@ -91,7 +106,7 @@ func countStopsWithoutEffect(set *record.Set, stops []int) (count int) {
 	for number, position := range slices.Backward(stops) {
 		stop := &withFewerStops.Set.Commands[position]
 		stop.Cluster = noCluster
-		if number >= maxSearchedStops || mayHaveWitness(&withFewerStops) {
+		if number >= maxSearchedStops || mayExplainAsMuch(&withFewerStops, ev.Best) {
 			count++
 		} else {
 			*stop = set.Set.Commands[position]
@@ -100,13 +115,14 @@ func countStopsWithoutEffect(set *record.Set, stops []int) (count int) {
 	return count
 }
 
-// mayHaveWitness runs a short search for an execution that explains a console's set. In doubt, it says yes.
-func mayHaveWitness(set *record.Set) bool {
+// mayExplainAsMuch runs a short search for an execution that explains as much of a console's set as a solution does. In
+// doubt, it says yes.
+func mayExplainAsMuch(set *record.Set, known *Solution) bool {
 	ev, err := gatherAndSolve(set, withSteps(probeSteps))
 	if searchIsInconclusive := err != nil || ev.Best.refutationIsInconclusive; searchIsInconclusive {
 		return true
 	}
-	return len(ev.Best.Refuted)+len(ev.Best.missingOn) == 0
+	return len(ev.Best.Refuted)+len(ev.Best.missingOn) <= len(known.Refuted)+len(known.missingOn)
 }
 
 // findStoppedFollower detects a program whose LF stops a fixed node instead of the leader. It returns a node that stays
@@ -130,11 +146,11 @@ func findStoppedFollower(ev *Evidence) (node string, leaders []string) {
 }
 
 // lagsBehindWitness reports whether a node has printed another balance than the final one, for some item that changes
-// in the execution which explains the output.
+// in the execution which explains the output. A line without a name does not count, since paxbank has chosen its node.
 func lagsBehindWitness(ev *Evidence, node string) bool {
 	return slices.ContainsFunc(ev.printedBy[node], func(printed *record.Printed) bool {
 		final, known := ev.Best.finalBalances[printed.Item]
 		hasChanged := known && final != ev.StartBalance(printed.Item)
-		return hasChanged && printed.Balance != final
+		return hasChanged && printed.Balance != final && !printed.ByPosition
 	})
 }

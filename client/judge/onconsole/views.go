@@ -16,17 +16,37 @@ import (
 // at the start. So there was one re-election, and the leaders were n1 and n2. The command LF, which stops the leader,
 // should cause one re-election.
 
-// countReelections returns the highest number of new views in any cluster, not counting an election at the set's start.
-func countReelections(ev *Evidence) (most int) {
+// countStopsWithoutView returns for how many of the LFs at some positions no cluster that they concern has a
+// re-election. A view does not say which LF it follows, so each LF uses up one view of its clusters.
+func countStopsWithoutView(ev *Evidence, stops []int) (count int) {
+	unused := map[string]int{} // by cluster
 	for cluster := range ev.Set.Topology.Clusters {
-		views := newViewsOf(ev, cluster)
-		count := len(views)
-		if beginsWithFirstElection(ev, cluster, views) {
-			count--
-		}
-		most = max(most, count)
+		unused[ev.Index.ClusterID(cluster)] = countReelections(ev, cluster)
 	}
-	return most
+	mayBeOfAnyCluster := slices.ContainsFunc(newViews(ev), func(view record.View) bool { return view.Cluster == "" })
+
+	for _, position := range stops {
+		isShown := false
+		for cluster, views := range unused {
+			if views > 0 && (mayBeOfAnyCluster || ev.Commands[position].Concerns(cluster)) {
+				unused[cluster]--
+				isShown = true
+			}
+		}
+		if !isShown {
+			count++
+		}
+	}
+	return count
+}
+
+// countReelections returns the number of a cluster's new views, not counting an election at the set's start.
+func countReelections(ev *Evidence, cluster int) int {
+	views := newViewsOf(ev, cluster)
+	if beginsWithFirstElection(ev, cluster, views) {
+		return len(views) - 1
+	}
+	return len(views)
 }
 
 // newViewsOf returns the views that a cluster has printed for the first time in this set. A view that names no cluster

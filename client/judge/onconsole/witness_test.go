@@ -151,3 +151,27 @@ func TestATransferFromAnUnknownBalanceIsNotCalledLocked(t *testing.T) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
+
+func TestAViewShowsAnLFOfItsOwnCluster(t *testing.T) {
+	const csv = "1,\"(1, 2, 1)\",\n,LF(c1),\n,LF(c2),\n,\"(3001, 3002, 1)\",\n"
+	first, second := record.View{Cluster: "c1", Ballot: "2", Leader: "n2"}, record.View{Cluster: "c2", Ballot: "2", Leader: "n5"}
+	again := record.View{Cluster: "c1", Ballot: "3", Leader: "n3"}
+	for name, c := range map[string]struct {
+		views    []record.View
+		receiver int64
+		notShown int
+	}{
+		"one in each":               {[]record.View{first, second}, 11, 0},
+		"two in one":                {[]record.View{first, again}, 11, 1},
+		"they name no cluster":      {[]record.View{{Ballot: "1"}, {Ballot: "2"}, {Ballot: "3"}}, 11, 0},
+		"none":                      {nil, 11, 2},
+		"none, and a wrong balance": {nil, 12, 2},
+	} {
+		set := consoleSet(t, csv, map[int64]int64{1: 9, 2: c.receiver, 3001: 9, 3002: 11})
+		set.Views, set.Semantics = c.views, setting.Lenient
+		ev, _ := Check(set)
+		if got := countStopsWithoutTrace(ev, leaderStopsThatMatter(ev)); got != c.notShown {
+			t.Errorf("%s: %d are not shown, want %d", name, got, c.notShown)
+		}
+	}
+}
