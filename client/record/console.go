@@ -97,6 +97,8 @@ type DoubtKind string
 const (
 	HeldUp   DoubtKind = "held-up"   // other programs have used the processors
 	TooEarly DoubtKind = "too-early" // the set was still running at its deadline
+	// TooManyOrders: lines without names can be given to the nodes in more ways than were tried.
+	TooManyOrders DoubtKind = "too-many-orders"
 )
 
 // Conduct is what a console has shown up to the end of a set, as far as later sets are judged by it. It has

@@ -1,10 +1,8 @@
 package transcript
 
 import (
-	"maps"
 	"slices"
 
-	"paxbank/client/judge/oracle"
 	"paxbank/client/record"
 	"paxbank/client/support/lists"
 	"paxbank/internal/topology"
@@ -17,7 +15,7 @@ import (
 //	21 has balance: 6
 //
 // The lines are given to the nodes in their order, and are then judged like those of any console. A console may also
-// print them as the answers arrive. So if that order fails the set, the lines go to the nodes that can have them.
+// print them as the answers arrive. So if that order fails the set, read_orders.go looks for another.
 
 // nameReplicas gives the unnamed balances of an item to the nodes of its cluster, if there is one for each node, or for
 // each live node. If all were printed several times, the last ones count. With any other number of lines nobody knows
@@ -81,55 +79,4 @@ func (s *sheet) differingReplicas() map[int64][]record.Printed {
 		}
 	}
 	return differing
-}
-
-// rearranged returns what was read, with the differing unnamed replicas on the nodes that they fit best.
-func (r *Reading) rearranged() Shown {
-	shown, bank := r.shown, r.Record.Topology
-	balances := lists.Filtered(shown.Balances, func(b record.Printed) bool { return shown.differing[b.Item] == nil })
-	for _, item := range slices.Sorted(maps.Keys(shown.differing)) {
-		// If LF leaves open which node is down, one choice is as good as another, as long as all items share it.
-		owner, _ := bank.Items.Cluster(item)
-		isLive := map[string]bool{}
-		for _, replica := range r.predicted.Scenarios(owner)[0].Replicas {
-			isLive[replica.ID] = replica.Live
-		}
-		balances = append(balances, bestOrder(shown.differing[item], isLive, r.predicted)...)
-	}
-
-	slices.SortFunc(balances, func(a, b record.Printed) int { return a.Compare(&b) })
-	shown.Balances = withoutErrorValues(balances, &r.Record.Set)
-	return shown
-}
-
-// bestOrder exchanges the nodes of two of an item's balances for as long as they then fit better.
-func bestOrder(lines []record.Printed, isLive map[string]bool, predicted *oracle.Expectation) []record.Printed {
-	now := misfit(lines, isLive, predicted)
-	for i := range lines {
-		for k := range i {
-			other := slices.Clone(lines)
-			other[i].Node, other[k].Node = lines[k].Node, lines[i].Node
-			if misfit(other, isLive, predicted) < now {
-				return bestOrder(other, isLive, predicted)
-			}
-		}
-	}
-	return lines
-}
-
-// misfit says how badly the balances of an item fit their nodes. One that its node cannot have weighs more than all
-// differences between live nodes, which may only lag.
-func misfit(lines []record.Printed, isLive map[string]bool, predicted *oracle.Expectation) int {
-	impossible, onLiveNodes := 0, map[int64]bool{}
-	for _, b := range lines {
-		allowed, known := predicted.Balance(b.Node, b.Item)
-		mayBeNoAnswer := !isLive[b.Node] && b.Balance <= 0 // see withoutErrorValues
-		if known && !allowed.Contains(b.Balance) && !mayBeNoAnswer {
-			impossible++
-		}
-		if isLive[b.Node] {
-			onLiveNodes[b.Balance] = true
-		}
-	}
-	return impossible*len(lines) + len(onLiveNodes)
 }

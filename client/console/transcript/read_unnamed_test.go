@@ -2,12 +2,21 @@ package transcript
 
 import (
 	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
+	"paxbank/client/input/outcome"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge"
+	"paxbank/client/judge/result"
+	"paxbank/client/judge/witness"
+	"paxbank/client/record"
+	"paxbank/client/support/lists"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )
 
@@ -129,6 +138,169 @@ func TestOrderOfLiveReplicasDecidesNoLaterSet(t *testing.T) {
 			if got := unnamedVerdicts(t, true, "ITEM has balance: BALANCE", sets, "6 6/14 14", second, third); got != "pass pass pass" {
 				t.Errorf("%q, then %q: %s", second, third, got)
 			}
+		}
+	}
+}
+
+// n3 fails before the second transfer, and n4 before the third.
+func TestUnnamedLinesMustFitAllItemsTogether(t *testing.T) {
+	const sets = `1,"(2, 4, 1)",` + "\n,F(n3),\n" + `,"(4, 2, 1)",` + "\n,F(n4),\n" + `,"(2, 3, 1)",` + "\n"
+	const inTurn = `1,"(1, 2, 1)",` + "\n" + `,"(3, 4, 1)",` + "\n" + `,"(1, 4, 1)",` + "\n,F(n3),\n,F(n4),\n" + `,"(1, 2, 2)",` + "\n" + `,"(3, 4, 2)",` + "\n"
+	top, _ := topology.Uniform(1, 5, 4, 10)
+	for name, c := range map[string]struct {
+		sets, printed string
+		want          result.Verdict
+	}{
+		"from n5 down":            {sets, "10 10 10 10 10/9 10 9 9 9/11 10 10 11 11/10 10 11 10 10", result.Pass},
+		"one shows error values":  {sets, "0 10 10 10 10/9 0 9 9 9/11 10 0 11 11/10 11 10 0 10", result.Pass},
+		"two earlier states":      {inTurn, "6 6 6 9 8/13 11 11 13 13/9 7 7 10 7/14 12 14 10 14", result.Pass},
+		"states that no node had": {inTurn, "6 6 6 9 8/13 11 11 13 13/9 7 7 10 7/14 12 14 11 14", result.Fail},
+	} {
+		file, _ := testset.Parse("t.csv", []byte(c.sets))
+		var parts []Part
+		for i, numbers := range strings.Split(c.printed, "/") {
+			text := "Balance: " + strings.ReplaceAll(numbers, " ", "\nBalance: ") + "\n"
+			parts = append(parts, Part{Line: 1 + 10*i, Item: fmt.Sprint(i + 1), Asked: true, Text: text})
+		}
+		set := (&Bank{Order: setting.Serial, Semantics: setting.Lenient}).Record(&Console{OneReplica: true}, &file.Sets[0], top, parts)
+		if got := judge.Set(&set, nil); got.Verdict != c.want {
+			t.Errorf("%s: %s, want %s: %+v", name, got.Verdict, c.want, got.Checks)
+		}
+	}
+}
+
+func TestSearchForAnOrderSaysWhenItGivesUp(t *testing.T) {
+	lines := []record.Printed{{Node: "n1", Item: 1, Balance: 1}, {Node: "n2", Item: 1, Balance: 2}}
+	refutesAnyLine := func(lines []record.Printed) witness.Verdict {
+		return map[bool]witness.Verdict{true: witness.Found, false: witness.Refuted}[lines == nil]
+	}
+	for probes, want := range map[int]witness.Verdict{2: witness.OutOfSteps, 3: witness.Refuted} {
+		search := &orderSearch{probe: refutesAnyLine, probesLeft: probes, likeliest: map[int64][]record.Printed{1: lines}}
+		if _, got := search.extend(nil, []int64{1}); got != want {
+			t.Errorf("with %d probes: %v, want %v", probes, got, want)
+		}
+	}
+}
+
+// modelBank is a right bank of five replicas. A node that is down keeps the state that it had.
+type modelBank struct {
+	*rand.Rand
+	replicas [5]map[int64]int64 // how each item has changed
+	latest   map[int64]int64
+	down     [5]bool
+}
+
+const modelItems = 5
+
+// runSet draws a set, runs it, and returns its rows. At most two nodes are down.
+func (m *modelBank) runSet(number int) string {
+	m.down = [5]bool{}
+	for range m.IntN(3) {
+		m.down[m.IntN(5)] = true
+	}
+	var live []string
+	for i, isDown := range m.down {
+		if !isDown {
+			live = append(live, fmt.Sprint("n", i+1))
+		}
+	}
+
+	rows := fmt.Sprintf("%d,%q,\"[%s]\"\n", number, m.transfer(), strings.Join(live, ", "))
+	var leaders []int // that LF has stopped
+	for range 2 + m.IntN(4) {
+		node := m.IntN(5)
+		mayFail := !m.down[node] && lists.Count(m.down[:], func(isDown bool) bool { return isDown }) < 2
+		switch {
+		case leaders != nil && mayFail, mayFail && m.IntN(6) == 0: // after LF, a name may be that of the stopped leader
+			rows, m.down[node], leaders = rows+",LF,\n", true, append(leaders, node)
+		case mayFail:
+			rows, m.down[node] = rows+fmt.Sprintf(",F(n%d),\n", node+1), true
+		case m.down[node] && leaders == nil:
+			rows, m.down[node] = rows+fmt.Sprintf(",R(n%d),\n", node+1), false
+		}
+		rows += fmt.Sprintf(",%q,\n", m.transfer())
+	}
+	return rows
+}
+
+// transfer draws and executes one that has the money.
+func (m *modelBank) transfer() string {
+	from, to, amount := 1+m.Int64N(modelItems), 1+m.Int64N(modelItems), 1+m.Int64N(2)
+	if from == to || 10+m.latest[from] <= amount {
+		return m.transfer()
+	}
+	m.latest = maps.Clone(m.latest)
+	m.latest[from] -= amount
+	m.latest[to] += amount
+	for i, isDown := range m.down {
+		if !isDown {
+			m.replicas[i] = m.latest
+		}
+	}
+	return fmt.Sprintf("(%d, %d, %d)", from, to, amount)
+}
+
+// answers prints each item without names, in an order of its own.
+func (m *modelBank) answers(replicas [5]map[int64]int64) (parts []Part) {
+	for item := range int64(modelItems) {
+		part := Part{Line: 1 + 10*int(item), Item: fmt.Sprint(item + 1), Asked: true}
+		for _, node := range m.Perm(5) {
+			part.Text += fmt.Sprintf("Balance of %d: %d\n", item+1, 10+replicas[node][item+1])
+		}
+		parts = append(parts, part)
+	}
+	return parts
+}
+
+// withMistake returns the replicas with one balance of a live node off by an amount. It is that of an item whose latest
+// balance no node that is down has, if there is one. No order of the lines can hide that.
+func (m *modelBank) withMistake(amount int64) [5]map[int64]int64 {
+	wrong, node, item := m.replicas, slices.Index(m.down[:], false), int64(1)
+	hasStandIn := func() bool {
+		live := lists.Count(m.down[:], func(isDown bool) bool { return !isDown })
+		return lists.Count(m.replicas[:], func(r map[int64]int64) bool { return r[item] == m.latest[item] }) > live
+	}
+	for hasStandIn() && item < modelItems {
+		item++
+	}
+	if hasStandIn() {
+		amount = 100
+	}
+	wrong[node] = maps.Clone(m.latest)
+	wrong[node][item] += amount
+	return wrong
+}
+
+func TestNoOrderOfUnnamedLinesDecidesARandomSet(t *testing.T) {
+	top, _ := topology.Uniform(1, 5, modelItems, 10)
+	console := &Console{OneReplica: true}
+	for seed := range testenv.Seeds(uint64(80)) {
+		keep, order := seed%2 == 1, []string{setting.Serial, setting.Free, ""}[seed%3]
+		bank := &Bank{Keep: keep, Order: order, Semantics: setting.Lenient, Rules: outcome.Rules{NoLockAborts: seed%4 < 2}}
+		model, rows := &modelBank{Rand: rand.New(rand.NewPCG(seed, 0))}, ""
+		for i := range 3 {
+			if i == 0 || !keep {
+				model.latest, model.replicas = map[int64]int64{}, [5]map[int64]int64{}
+			}
+			rows += model.runSet(i + 1)
+			file, err := testset.Parse("t.csv", []byte(rows))
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			var set record.Set
+			expect := func(want result.Verdict, replicas [5]map[int64]int64) {
+				parts := model.answers(replicas)
+				set = bank.Record(console, &file.Sets[i], top, parts)
+				if got := judge.Set(&set, nil); got.Verdict != want {
+					t.Fatalf("seed %d, kept %t, order %q: %s, want %s\n%s%v\n%+v", seed, keep, order, got.Verdict, want, rows, parts, got.Checks)
+				}
+			}
+			if i == int(seed/6%3) {
+				expect(result.Fail, model.withMistake(-1))
+			}
+			expect(result.Pass, model.replicas)
+			bank.Ended(&set)
 		}
 	}
 }

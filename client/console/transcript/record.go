@@ -41,10 +41,11 @@ func (b *Bank) Read(c *Console, set *testset.Set, t *topology.Topology, parts []
 	if !b.Keep || b.last != t { // another topology is another bank
 		b.carry, b.last, b.missed = onconsole.Carry{}, t, map[string]int{}
 	}
-	reading := b.reading(c, set, t, parts, c.readSet(parts, set, t, b.carry.Balances()))
+	read := func(shown Shown) *Reading { return b.reading(c, set, t, parts, shown) }
+	reading := read(c.readSet(parts, set, t, b.carry.Balances()))
 	mayHaveOtherOrder := len(reading.shown.differing) > 0 && reading.predicted != nil
 	if mayHaveOtherOrder && judge.Read(&reading.Record, nil).Verdict != result.Pass {
-		return b.reading(c, set, t, parts, reading.rearranged())
+		return b.inFittingOrder(reading, read)
 	}
 	return reading
 }

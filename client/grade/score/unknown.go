@@ -40,6 +40,8 @@ func WhyUnknownOnConsole(console *record.Console, midflight bool, checks []resul
 		return HeldUp
 	case console.DoubtKind == record.TooEarly, lateAndIncomplete:
 		return MissedDeadline
+	case console.DoubtKind == record.TooManyOrders:
+		return SearchLimit
 	case console.Doubt != "":
 		return DescriptionFails
 	}

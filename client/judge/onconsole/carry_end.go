@@ -33,7 +33,8 @@ type endedSet struct {
 	ambiguous map[int64]witness.Verdict
 	// cutShort is true if a search ran out of steps, so that neither the solution nor its hypothesis is certain.
 	cutShort bool
-	// hypothesisIsGuess is true if the search was cut short, or has passed over balances that speak about which nodes lag.
+	// hypothesisIsGuess is true if the search was cut short, has passed over balances that speak about which nodes lag,
+	// or has gone by nodes that paxbank has chosen for lines without names.
 	hypothesisIsGuess bool
 	// predicted has the final balances that the oracle is certain of.
 	predicted map[int64]int64
@@ -68,7 +69,7 @@ func (c *Carry) End(set *record.Set) {
 		ambiguous: ambiguousItems(ev, solution),
 		predicted: ev.Oracle.After().Start,
 
-		hypothesisIsGuess: cutShort || nodesDifferOnUnknownStart(asPrinted),
+		hypothesisIsGuess: cutShort || nodesDifferOnUnknownStart(asPrinted) || set.Console.NodesMatched,
 	}
 
 	// A node that is up to date has caught up. Only its balances of disputed items stay, since they may be errors.
@@ -206,6 +207,8 @@ func (c *Carry) noteLaggingNodes(ended *endedSet, item int64) {
 
 		// A node that must be up to date, and has not printed the item, gives no news about it.
 		switch printed := ev.Printed[item][node]; {
+		case printed != nil && printed.ByPosition && !ended.isUpToDate(replica):
+			c.setBalanceOnNode(node, item, ended.rangeOfUnnamedLines(printed, cluster))
 		case printed != nil:
 			differsFromCluster := printed.Balance != c.start[item]
 			lagIsNoExcuse := ended.isUpToDate(replica) || c.hadError[node][item]
@@ -215,6 +218,18 @@ func (c *Carry) noteLaggingNodes(ended *endedSet, item int64) {
 			c.setBalanceOnNode(node, item, c.rangeOnSilentNode(ended, replica, item))
 		}
 	}
+}
+
+// rangeOfUnnamedLines returns the balances that a lagging node may have, if paxbank has chosen its line. The line of any
+// other node that may lag could be its own.
+func (s *endedSet) rangeOfUnnamedLines(chosen *record.Printed, cluster int) balanceRange {
+	possible := exactly(chosen.Balance)
+	for _, replica := range s.solution.Hypothesis.scenarios[cluster].Replicas {
+		if other := s.asPrinted.Printed[chosen.Item][replica.ID]; other != nil && !s.isUpToDate(replica) {
+			possible = rangeCovering(possible, exactly(other.Balance))
+		}
+	}
+	return possible
 }
 
 // setBalanceOnNode notes the balances with which a node may start the next set for an item. It keeps them as stale

@@ -136,20 +136,10 @@ func (c *Carry) knownBalancesOf(set *record.Set, node string) (balances []witnes
 
 // searchForState says whether items can have had these balances together at some moment of a set.
 func searchForState(set *record.Set, balances []witness.Balance) witness.Verdict {
-	ev, err := gatherAndSolve(set, func(ev *Evidence) *Solution {
+	return verdictOf(gatherAndSolve(set, func(ev *Evidence) *Solution {
 		ev.assumedAtSomeMoment = lists.Filtered(balances, func(balance witness.Balance) bool {
 			return !ev.UnknownStart[balance.Item]
 		})
 		return solve(ev, indexed.Steps(ev.Set, RefutationSteps))
-	})
-
-	switch {
-	case err != nil: // nothing speaks against them
-		return witness.Found
-	case ev.Best.isCertainlyRefuted():
-		return witness.Refuted
-	case len(ev.Best.Refuted)+len(ev.Best.OutOfSteps) > 0:
-		return witness.OutOfSteps
-	}
-	return witness.Found
+	}))
 }

@@ -126,3 +126,22 @@ type solver func(*Evidence) *Solution
 func withSteps(steps int) solver {
 	return func(ev *Evidence) *Solution { return solve(ev, indexed.Steps(ev.Set, steps)) }
 }
+
+// Probe runs a short search for an execution that explains the balances and answers of a set, as far as they were
+// printed. What it refutes is also refuted with further balances.
+func Probe(set *record.Set) witness.Verdict {
+	return verdictOf(gatherAndSolve(indexed.WithoutEarlierErrors(set, nil), withSteps(probeSteps)))
+}
+
+// verdictOf says whether solved evidence has a witness. err is the oracle's.
+func verdictOf(ev *Evidence, err error) witness.Verdict {
+	switch {
+	case err != nil: // nothing speaks against them
+		return witness.Found
+	case ev.Best.isCertainlyRefuted():
+		return witness.Refuted
+	case len(ev.Best.Refuted)+len(ev.Best.OutOfSteps) > 0:
+		return witness.OutOfSteps
+	}
+	return witness.Found
+}
