@@ -100,10 +100,10 @@ func newHistorian(seed uint64) *historian {
 		flaws: []flaw{
 			flawless, flawless, flawless, flawless, flawless, failsSet2, failsSet2, flaky, flaky,
 			hangsInSet2, fillsDisk, crashes, doesNotBuild, badSyntax, tooLarge, noCompiler, deniedCall,
-			overLimit, needsNoMajority, needsNoMajority, executesNothing, hidesReads,
+			overLimit, needsNoMajority, needsNoMajority, executesNothing, electsNobody, hidesReads,
 		},
 		downloads:    []download{noDownload, unused, forBuild, forStart, forSet2, forSet2, refusedURL, absentPackage},
-		descriptions: []description{undescribed, described, described, withoutRead, notYAML, openQuote, wrongServers},
+		descriptions: []description{undescribed, described, withView, withView, withoutView, withoutRead, notYAML, openQuote, wrongServers},
 		stops:        someOf(r, killed, killed, killed, ctrlC, ctrlC, resultsFull, oneBadWrite),
 		troubles: someOf(r, registryDown, registryDown, registryDown, registryDown, tempFull, tempFills, noBuildSandbox,
 			noPipSandbox, noNodeSandbox, noSecondSandbox, workerEndedOnce, workersEnded, machineBusy),
@@ -147,12 +147,13 @@ func (h *historian) handIn(who string) step {
 	h.versions++
 	work := handIn{who, h.versions, oneOf(h.Rand, h.flaws...), oneOf(h.Rand, h.downloads...)}
 	text := fmt.Sprintf("%s hands in a bank that %s, and downloads %s", who, work.flaw, work.download)
-	if work.flaw != needsNoMajority && work.flaw != executesNothing {
+	d, showsOnConsole := map[flaw]description{needsNoMajority: described, executesNothing: described, electsNobody: withView}[work.flaw]
+	if !showsOnConsole {
 		return step{text, func(w *world) { w.receive(work) }}
 	}
 	return step{text + "; staff describe its console", func(w *world) {
 		w.receive(work)
-		w.edit(func(s *simSuite) { s.descriptions[who] = described })
+		w.edit(func(s *simSuite) { s.descriptions[who] = d })
 	}}
 }
 
@@ -242,6 +243,7 @@ func (h *historian) edit() step {
 			first.name, last.name = last.name, first.name
 		}),
 		ofSuite("switch `unjudged_reads: pass`", func(s *simSuite) { s.passesReads = !s.passesReads }),
+		ofSuite("switch `unjudged_leader_stops: pass`", func(s *simSuite) { s.passesStops = !s.passesStops }),
 		ofSuite("change env", func(s *simSuite) { s.env++ }),
 		ofSuite("switch `manifest: required`", func(s *simSuite) { s.needsManifest = !s.needsManifest }),
 		ofSuite("give 0 to the group without a compiler", func(s *simSuite) { s.zeroGroup = true }),

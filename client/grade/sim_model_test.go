@@ -37,6 +37,8 @@ const (
 	undescribed  description = ""
 	described    description = "right"
 	withoutRead  description = "right, but without the field for reads"
+	withView     description = "right, for sets with LF"
+	withoutView  description = "right, for sets with LF, but without the field for views"
 	notYAML      description = "not YAML"
 	openQuote    description = "an open quote in build"
 	wrongServers description = "a wrong servers line"
@@ -48,6 +50,7 @@ type simSuite struct {
 	env, build    int             // versions
 	needsManifest bool            // which no submission has
 	passesReads   bool            // that a description does not show
+	passesStops   bool            // of leaders, that nothing shows
 	zeroGroup     bool            // builds that lack their compiler get 0
 	wrongExpected map[string]bool // for set 2, by file
 	setScores     map[string]int
@@ -73,6 +76,9 @@ func (s simSuite) files(provide, group string) gradetest.Files {
 	}
 	if s.passesReads {
 		text += "unjudged_reads: pass\n"
+	}
+	if s.passesStops {
+		text += "unjudged_leader_stops: pass\n"
 	}
 	text += "sections:\n"
 	for _, sec := range s.sections {
@@ -123,6 +129,7 @@ func (d description) text() string {
 	const right = "servers: ./server {number}\nstart: ./client {testset}\nprompt: '> '\nask: [db]\n"
 	return map[description]string{
 		described: right, withoutRead: right + "setup: echo " + string(withoutRead) + "\n", notYAML: right + "next: [\n", openQuote: right + "build: make 'all\n",
+		withView: right + "view: 'NEW-VIEW .*'\n", withoutView: right + "setup: echo " + string(withoutView) + "\n",
 		wrongServers: right + "setup: echo " + string(wrongServers) + "\n",
 	}[d]
 }
@@ -143,14 +150,15 @@ const (
 	deniedCall   flaw = "needs io_uring"
 	noCompiler   flaw = "needs a compiler that is missing"
 	overLimit    flaw = "exceeds a limit of the sandbox in set 2"
-	// These three are right on nodes.
+	// These four are right on nodes.
 	needsNoMajority flaw = "commits without a majority"
 	executesNothing flaw = "changes no balance"
+	electsNobody    flaw = "ignores LF, and has no elections"
 	hidesReads      flaw = "has its own description, without the field for reads"
 )
 
 func (f flaw) passesAllSets() bool {
-	return slices.Contains([]flaw{flawless, needsNoMajority, executesNothing, hidesReads}, f)
+	return slices.Contains([]flaw{flawless, needsNoMajority, executesNothing, electsNobody, hidesReads}, f)
 }
 
 // download is what the build of a submission asks a registry for.
@@ -224,6 +232,8 @@ func (s simSuite) sectionScore(h handIn, sec simSection) float64 {
 	case console && (sec.file == timedFile || h.flaw == needsNoMajority || h.flaw == executesNothing):
 		return noScore
 	case !s.passesReads && (d == withoutRead || h.flaw == hidesReads && d == undescribed):
+		return noScore
+	case !s.passesStops && console && (d == withoutView || h.flaw == electsNobody):
 		return noScore
 	}
 

@@ -23,6 +23,7 @@ import (
 	"paxbank/client/grade/score"
 	"paxbank/client/grade/suite"
 	"paxbank/client/grade/worker"
+	"paxbank/client/input/faults"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge"
 	"paxbank/client/record"
@@ -259,13 +260,7 @@ func (s *standIns) fill(dir string) {
 // endSet stores the reference server's record up to a set, with a wrong balance if that set fails, and reports what the
 // real judge makes of it.
 func (s *standIns) endSet(j *worker.Job, file string, number int, fails bool, each func(*worker.Event)) error {
-	var printed flaw // that only the output of a console shows
-	switch {
-	case j.Commands.Console != "" && s.work.flaw == executesNothing:
-		printed = executesNothing
-	case j.Commands.OwnConsole, strings.Contains(j.Commands.Console, string(withoutRead)):
-		printed = hidesReads
-	}
+	printed := s.outputOf(j)
 	name := fmt.Sprint(file, number, fails, s.reachesLimit(j, number), j.Expected, printed)
 	judged, known := s.w.judged[name]
 	if !known {
@@ -280,7 +275,7 @@ func (s *standIns) endSet(j *worker.Job, file string, number int, fails bool, ea
 			set.Nodes[0].Balances[int64(simFiles[file][number-1])]++
 		}
 		for i := range run.Sets {
-			if printed != "" {
+			if printed != (output{}) {
 				run.Sets[i] = asPrinted(&run.Sets[i], printed)
 			}
 		}
@@ -298,8 +293,30 @@ func (s *standIns) endSet(j *worker.Job, file string, number int, fails bool, ea
 	return nil
 }
 
-// asPrinted returns the record of a console with a flaw, which prints the final balances of a node.
-func asPrinted(onNodes *record.Set, f flaw) record.Set {
+// output is what only the record of a console can show. For the zero value, the record of the nodes will do.
+type output struct {
+	executesNothing, hidesReads bool
+	// stopsLeader: the set has LF, and the leader is back at its end. So only a view can show the election.
+	stopsLeader, showsViews, elects bool
+}
+
+func (s *standIns) outputOf(j *worker.Job) output {
+	text, work := j.Commands.Console, s.work
+	if text == "" {
+		return output{}
+	}
+	o := output{
+		executesNothing: work.flaw == executesNothing,
+		hidesReads:      j.Commands.OwnConsole || strings.Contains(text, string(withoutRead)),
+		showsViews:      strings.Contains(text, "\nview:"),
+	}
+	o.stopsLeader = o.showsViews || strings.Contains(text, string(withoutView)) || work.flaw == electsNobody
+	o.elects = o.stopsLeader && work.flaw != electsNobody
+	return o
+}
+
+// asPrinted returns the record of a console that prints the final balances of a node.
+func asPrinted(onNodes *record.Set, o output) record.Set {
 	transfer := onNodes.Set.Commands[0]
 	set := record.Set{
 		Set: onNodes.Set, Topology: onNodes.Topology, Order: onNodes.Order, Semantics: onNodes.Semantics,
@@ -309,14 +326,27 @@ func asPrinted(onNodes *record.Set, f flaw) record.Set {
 		set.Console.Balances = append(set.Console.Balances, record.Printed{Node: "n1", Item: item, Balance: onNodes.Nodes[0].Balances[item]})
 	}
 
-	second := testset.Command{Kind: testset.Read, Item: transfer.From, Line: transfer.Line, Text: "(1)"}
-	if f == executesNothing { // the set begins with the expected balances, and its two transfers cancel each other
-		second = transfer
-		second.From, second.To, second.Text = transfer.To, transfer.From, "back"
+	set.Set.Commands = []testset.Command{transfer}
+	add := func(c testset.Command) {
+		c.Line = transfer.Line
+		set.Set.Commands = append(set.Set.Commands, c)
+	}
+	if o.hidesReads {
+		add(testset.Command{Kind: testset.Read, Item: transfer.From, Text: "(1)"})
+	}
+	if o.executesNothing { // the set begins with the expected balances, and its two transfers cancel each other
+		add(testset.NewTransfer(set.Topology, transfer.To, transfer.From, transfer.Amount))
 		set.StartBalances = map[int64]int64{transfer.From: 7, transfer.To: 13}
 		set.Console.Stale = map[string]map[int64][2]int64{} // without it, a regrade takes the balances from the set before
 	}
-	set.Set.Commands = []testset.Command{transfer, second}
+	if o.stopsLeader {
+		add(testset.Command{Kind: testset.LeaderFail, Text: "LF"})
+		add(faults.Switch("n1", true))
+	}
+	set.NoViews = !o.showsViews
+	if o.showsViews && o.elects {
+		set.Views = []record.View{{Ballot: "1", Leader: "n1"}, {Ballot: "2", Leader: "n1"}}
+	}
 	return set
 }
 

@@ -297,6 +297,8 @@ type SetRun struct {
 	Causes []result.Finding `json:"causes,omitempty"`
 	// NotJudged is what the verdict does not cover.
 	NotJudged []gap.Gap `json:"not_judged,omitempty"`
+	// NeedsLeaderStop: NotJudged has an LF that nothing shows, and that holds the points. Releases up to 0.15.0 gave them.
+	NeedsLeaderStop bool `json:"needs_leader_stop,omitempty"`
 	// Earlier are the attempts that do not count, within this attempt of the run.
 	Earlier []record.Attempt `json:"earlier_tries,omitempty"`
 	// Checks, failed ones first. Their number is limited; see maxChecks.

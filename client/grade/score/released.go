@@ -1,6 +1,11 @@
 package score
 
-import "cmp"
+import (
+	"cmp"
+	"slices"
+
+	"paxbank/client/judge/gap"
+)
 
 // A score of an earlier release may be published, so a rule that was added since does not take it back. Staff only
 // learn that it would wait today. This file has all that differs for such scores. They are calculated again whenever
@@ -8,13 +13,20 @@ import "cmp"
 
 // isOfEarlierRelease reports whether a rule was added since the runs of a section were judged.
 func (r *SectionResult) isOfEarlierRelease() bool {
-	return r.Exempt || r.Console != "" && !r.NeedsReads
+	return r.Exempt || r.Console != "" && !r.NeedsReads || r.assumedLeaderStops()
+}
+
+// assumedLeaderStops reports whether a release up to 0.15.0 has given points for an LF that nothing shows.
+func (r *SectionResult) assumedLeaderStops() bool {
+	isAssumed := func(set SetRun) bool { return set.hasGap(gap.LeaderStop) && !set.NeedsLeaderStop }
+	return slices.ContainsFunc(r.Runs, func(run SectionRun) bool { return slices.ContainsFunc(run.Sets, isAssumed) })
 }
 
 // applyAsReleased is Apply with the rules of the release that has judged a section.
 func (s *Rules) applyAsReleased(r *SectionResult) {
 	released := *s
-	released.PassesUnjudgedReads = s.PassesUnjudgedReads || !r.OwnConsole
+	released.PassesUnjudgedReads = s.PassesUnjudgedReads || !r.OwnConsole && !r.NeedsReads
+	released.PassesUnjudgedLeaderStops = true
 	if r.Exempt {
 		released.passesAllUnjudged = true
 		released.applyUpTo013(r)

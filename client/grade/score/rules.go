@@ -18,6 +18,8 @@ type Rules struct {
 	OneTest     bool // all sets together earn Points, or nothing
 	// PassesUnjudgedReads: a set earns its points although a console's description does not show its reads.
 	PassesUnjudgedReads bool
+	// PassesUnjudgedLeaderStops: a set earns its points although a console does not show that LF has stopped a leader.
+	PassesUnjudgedLeaderStops bool
 	// passesAllUnjudged: a set earns its points whatever a console does not show.
 	passesAllUnjudged bool
 	// Visibility and Commands are only stored with the result.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/judge/gap"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/support/textfmt"
@@ -33,7 +34,7 @@ func SetRunOf(set *record.Set, v *result.SetVerdict) *SetRun {
 
 func (r *SetRun) addConsole(c *record.Console) {
 	r.MissedDeadline, r.Unproven, r.DescriptionWorks = c.Outlasted, len(c.Unproven) > 0, c.Worked
-	r.Doubt = textfmt.OneLine(c.Doubt)
+	r.Doubt, r.NeedsLeaderStop = textfmt.OneLine(c.Doubt), r.hasGap(gap.LeaderStop)
 	if c.Unanswered != "" {
 		r.Unanswered = textfmt.Remarks(textfmt.OneLine(c.Unanswered), textfmt.OneLine(c.Exception), textfmt.OneLine(c.Replies))
 	}

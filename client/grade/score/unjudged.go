@@ -24,6 +24,9 @@ func (s *Rules) withoutUnjudgedPoints(r *SectionResult, score SetScore, set *Set
 	case field != "":
 		score.Reason, score.Share = FieldMissing, 0
 		why = field
+	case s.needsLeaderStop(set):
+		score.Reason, score.Share = LeaderStopNotShown, 0
+		why = "no new view shows that `LF` stopped a leader"
 	case weight.Speed > 0:
 		score.Reason = SpeedRows
 		score.Share *= 1 - weight.Speed/weight.Max
@@ -44,6 +47,8 @@ func (s *Rules) missingField(r *SectionResult, set *SetRun, weight Weight) strin
 	switch {
 	case set.hasGap(gap.ReadPattern) && !s.PassesUnjudgedReads:
 		return "its reads need `read`"
+	case s.needsLeaderStop(set) && set.hasGap(gap.Views):
+		return "only `view` can show that `LF` stopped a leader"
 	case !r.OwnConsole: // staff have written both the expected rows and the description
 	case set.hasGap(gap.Views) && weight.Views > 0:
 		return "the expected views need `view`"
@@ -51,6 +56,11 @@ func (s *Rules) missingField(r *SectionResult, set *SetRun, weight Weight) strin
 		return "the expected outcomes need `outcome`"
 	}
 	return ""
+}
+
+// needsLeaderStop reports whether the points of a set wait, because a bank that ignores LF would print the same.
+func (s *Rules) needsLeaderStop(set *SetRun) bool {
+	return set.hasGap(gap.LeaderStop) && !s.PassesUnjudgedLeaderStops
 }
 
 func (set *SetRun) hasGap(kind gap.Kind) bool {

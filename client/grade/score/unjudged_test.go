@@ -6,6 +6,7 @@ import (
 
 	"paxbank/client/judge/gap"
 	"paxbank/client/judge/result"
+	"paxbank/client/record"
 )
 
 func TestAPassEarnsOnlyWhatWasJudged(t *testing.T) {
@@ -23,7 +24,7 @@ func TestAPassEarnsOnlyWhatWasJudged(t *testing.T) {
 		"and a wrong set":               {own, gap.ReadPattern, Weight{}, 0, "", 0},
 		"staff left it out in 0.14.0":   {byStaff, gap.ReadPattern, Weight{}, 4, "", 8},
 		"rows of views":                 {own, gap.Views, Weight{Views: 1}, 4, FieldMissing, 0},
-		"only an LF":                    {own, gap.Views, Weight{}, 4, "", 8},
+		"an LF that balances show":      {own, gap.Views, Weight{}, 4, "", 8},
 		"outcomes that nothing shows":   {own, gap.Cancelling, Weight{Outcomes: 1}, 4, FieldMissing, 0},
 		"outcomes that balances show":   {own, gap.Rows, Weight{Outcomes: 1}, 4, "", 8},
 		"transfers that cancel":         {own, gap.Cancelling, Weight{}, 4, "", 8},
@@ -125,6 +126,35 @@ func TestReadsThatStaffsDescriptionDoesNotShow(t *testing.T) {
 		rules.Apply(&r)
 		if Text(r.Score) != c.score || r.WouldWait != c.wouldWait {
 			t.Errorf("%s: score %q, would wait for %q", name, Text(r.Score), r.WouldWait)
+		}
+	}
+}
+
+func TestLeaderStopsThatNothingShows(t *testing.T) {
+	withViews := []gap.Gap{gap.LeaderStop.Count(1)}
+	withoutViews := append(withViews, gap.Views.Count(1))
+	withoutReads := append(withViews, gap.ReadPattern.Count(1))
+	for name, c := range map[string]struct {
+		gaps                  []gap.Gap
+		ofThisRelease, passes bool
+		score                 string
+		reason, wouldWait     Reason
+	}{
+		"no new view":                {withViews, true, false, "", LeaderStopNotShown, ""},
+		"views are not read":         {withoutViews, true, false, "", FieldMissing, ""},
+		"the suite accepts them":     {withoutViews, true, true, "8", "", ""},
+		"but not the reads":          {withoutReads, true, true, "", FieldMissing, ""},
+		"an earlier score stays":     {withViews, false, false, "8", "", LeaderStopNotShown},
+		"and is then without doubt":  {withViews, false, true, "8", "", ""},
+		"an earlier wait also stays": {withoutReads, false, false, "", FieldMissing, ""},
+	} {
+		set := SetRunOf(&record.Set{Console: &record.Console{}}, &result.SetVerdict{Set: 1, Verdict: result.Pass, Score: 1, MaxScore: 1, NotJudged: c.gaps})
+		set.NeedsLeaderStop = set.NeedsLeaderStop && c.ofThisRelease
+		r := SectionResult{Status: Graded, Console: "start: x", NeedsReads: true, Runs: []SectionRun{{Sets: []SetRun{*set}}}}
+		rules := Rules{Points: 8, Passes: PassesAll, Sets: []Weight{{Number: 1, Max: 1}}, PassesUnjudgedLeaderStops: c.passes}
+		rules.Apply(&r)
+		if Text(r.Score) != c.score || r.Reason() != c.reason || r.WouldWait != c.wouldWait {
+			t.Errorf("%s: score %q, reason %q, would wait for %q", name, Text(r.Score), r.Reason(), r.WouldWait)
 		}
 	}
 }

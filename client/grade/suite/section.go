@@ -55,7 +55,8 @@ const StudentsProgram = "paxbank"
 func (s *Section) rules() *score.Rules {
 	rules := &score.Rules{
 		Points: s.Points, Passes: s.Passes, Performance: s.Performance, Generated: Midflight(s.Generated), Kept: s.Plan.KeepState,
-		OneTest: s.OneTest, PassesUnjudgedReads: s.passesUnjudgedReads, Visibility: s.Visibility, Commands: s.Commands,
+		OneTest: s.OneTest, Visibility: s.Visibility, Commands: s.Commands,
+		PassesUnjudgedReads: s.passesUnjudgedReads, PassesUnjudgedLeaderStops: s.passesUnjudgedLeaderStops,
 	}
 	for i := range s.Plan.Sets {
 		rules.Sets = append(rules.Sets, s.weight(s.Plan.Sets[i].Number))

@@ -38,8 +38,10 @@ type Suite struct {
 	Consoles string
 	// OwnConsole: a submission's manifest may name its own description.
 	OwnConsole bool
-	// UnjudgedReads is UnjudgedReadsPass if a console earns the points of a set whose reads its description does not show.
+	// UnjudgedReads is UnjudgedPass if a console earns the points of a set whose reads its description does not show.
 	UnjudgedReads string
+	// UnjudgedLeaderStops is UnjudgedPass if a console earns the points of a set in which nothing shows that LF stopped a leader.
+	UnjudgedLeaderStops string
 	// Overrides are the scores that staff have set, by submission; OverridesPath is their file, or "".
 	Overrides     map[string]score.Override
 	OverridesPath string
@@ -123,8 +125,8 @@ type Section struct {
 	// Generated is nil unless the section has generated sets. TestSet is then only a name, or their model.
 	Generated *Generated
 	// Timed: its speed counts, for points or for the leaderboard.
-	Timed               bool
-	passesUnjudgedReads bool // as the suite says
+	Timed                                          bool
+	passesUnjudgedReads, passesUnjudgedLeaderStops bool // as the suite says
 	// orderGiven and limitGiven: the values are no defaults, which differ for a console.
 	orderGiven, limitGiven bool
 	// Inputs and Expected are hashes of the test set with its topologies, and of the
@@ -133,8 +135,8 @@ type Section struct {
 	Gist             string // Inputs without the comments of YAML files
 }
 
-// UnjudgedReadsPass is a value of Suite.UnjudgedReads.
-const UnjudgedReadsPass = "pass"
+// UnjudgedPass is a value of Suite.UnjudgedReads and Suite.UnjudgedLeaderStops.
+const UnjudgedPass = "pass"
 
 // The values of Section.Commands.
 const (
@@ -231,7 +233,7 @@ func (r *suiteReader) path(p string) string {
 // Fields are the fields of a suite's file, and SectionFields those of a section.
 var (
 	Fields = slices.Concat(
-		[]string{"name", "build", "node", "console", "consoles", "own_console", "unjudged_reads", "overrides", "attempts", "manifest"},
+		[]string{"name", "build", "node", "console", "consoles", "own_console", "unjudged_reads", "unjudged_leader_stops", "overrides", "attempts", "manifest"},
 		[]string{"scale_to", "provide", "env", "tools"}, buildingFields,
 		[]string{"limits", "course", "semantics", "sections", "leaderboard"})
 	SectionFields = slices.Concat(
@@ -256,7 +258,8 @@ func (r *suiteReader) suite(data []byte) *Suite {
 	r.Choice(f, "semantics", &s.Semantics, setting.Strict, setting.Lenient)
 	project.Commands(&r.Reader, f, &s.Build, &s.Node)
 	r.console(f, s)
-	r.Choice(f, "unjudged_reads", &s.UnjudgedReads, "review", UnjudgedReadsPass)
+	r.Choice(f, "unjudged_reads", &s.UnjudgedReads, "review", UnjudgedPass)
+	r.Choice(f, "unjudged_leader_stops", &s.UnjudgedLeaderStops, "review", UnjudgedPass)
 	if s.Node == "" && f["consoles"] == nil && s.Manifest == ManifestIgnored {
 		r.Bad(root.Line, "the suite needs `node`, because it ignores the manifests of the submissions")
 	}
@@ -288,7 +291,8 @@ func (r *suiteReader) suite(data []byte) *Suite {
 			r.Bad(n.Line, "section %s: line %d has a section with the same name", sec.Name, first)
 		}
 		where[sec.Name] = n.Line
-		sec.passesUnjudgedReads = s.UnjudgedReads == UnjudgedReadsPass
+		sec.passesUnjudgedReads = s.UnjudgedReads == UnjudgedPass
+		sec.passesUnjudgedLeaderStops = s.UnjudgedLeaderStops == UnjudgedPass
 		if s.Console != "" && Midflight(sec.Generated) {
 			r.Bad(n.Line, "section %s: `explore` holds the messages between nodes, which it cannot do with a console; "+
 				"name the course's test file in its field `like`", sec.Name)
