@@ -58,7 +58,7 @@ func (d *cli) newRecorder(p *plan.Plan, project describe.Project, keyboard *oper
 	session.Progress = progressTo(d.stderr)
 	s := &describe.Recorder{
 		Project: project, Draft: draft, Path: path, Session: session, Plan: p, Run: printedRun(p, "", ""),
-		Keyboard: keyboard, Out: d.stderr, Wrap: fitting{d.stderr}.Wrap,
+		Keyboard: keyboard, Out: d.stderr, Wrap: fitting{d.stderr}.Wrap, NeedsViews: describe.StopsLeaders(p),
 	}
 	return &learning{Recorder: s, dir: dir}, nil
 }
@@ -100,6 +100,7 @@ func (l *learning) result(d *cli) (text string, done []string, err error) {
 	p, confirmed := l.Result()
 	if text = p.YAML(""); confirmed {
 		d.note("paxbank has operated the program by this description, and has read its balances.")
+		l.noteViews(d, p)
 		return text, []string{describe.DraftEnding, describe.SessionEnding}, nil
 	}
 	if _, err = reportSession(d, p, false); err == nil && p.Console.Missing() != "" {
@@ -111,11 +112,20 @@ func (l *learning) result(d *cli) (text string, done []string, err error) {
 	}
 	d.note("paxbank has not operated the program by this description, so every run tests it first.")
 	d.note("Until a trial run, paxbank judges the answers to reads and transfers only if you have pointed them out.")
+	l.noteViews(d, p)
 	l.Draft.Saved = text
 	if err := l.SaveDraft(text); err != nil {
 		return "", nil, &exitError{result.ExitUsage, err}
 	}
 	return text, []string{describe.DraftEnding}, nil
+}
+
+// noteViews says what a description lacks for sets with LF.
+func (l *learning) noteViews(d *cli, p *transcript.Proposal) {
+	if l.LacksViews(p) {
+		d.note("The description has no `view`, so points for sets with LF may wait. If the program has a command that " +
+			"shows its views, describe it again, and type that command after a set with LF.")
+	}
 }
 
 // confirm returns the proposal that a trial run confirms, or else the most likely one.
@@ -132,6 +142,7 @@ func (l *learning) confirm(ctx context.Context, d *cli) (best *transcript.Propos
 		d.note("Not confirmed by a trial run; %s", fault)
 	default:
 		d.note("Confirmed by a trial run.")
+		l.noteViews(d, best)
 		return best, true
 	}
 	l.keepLogs = true

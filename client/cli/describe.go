@@ -166,6 +166,7 @@ func (x *describing) one(ctx context.Context, name string, later []string) (int,
 		return result.ExitUsage, &exitError{result.ExitUsage, err}
 	}
 	defer s.close(x.d)
+	s.NeedsViews = slices.ContainsFunc(x.options.Suite.Sections, func(sec suite.Section) bool { return describe.StopsLeaders(sec.Plan) })
 	if err := s.Resume(suite.HidesSets(x.options.Suite)); err != nil {
 		return result.ExitUsage, &exitError{result.ExitUsage, err}
 	}

@@ -66,15 +66,32 @@ func (g *guide) likeliest(r *transcript.Recording) *transcript.Proposal {
 	}
 }
 
-// MayEnd tells the person once if the recording does not show how the program goes on to the next set.
+// MayEnd tells the person once if the recording does not show how the program goes on to the next set, or how it shows
+// the views that its sets need.
 func (g *guide) MayEnd(out io.Writer, r *transcript.Recording) bool {
 	if !g.once("ending") {
 		return true
 	}
-	p, sets := g.likeliest(r), 0
+	p := g.likeliest(r)
 	if p == nil {
 		return true
 	}
+
+	lack := g.lackOfBalances(p)
+	if lack != "" {
+		g.say(out, "[paxbank] %s and print some balances, or press Ctrl-D again to go on without them.", lack)
+	}
+	if g.LacksViews(p) {
+		g.say(out, "[paxbank] paxbank has read no new view, and points for sets with LF may wait without one. Type the command "+
+			"that shows the views, best after a set with LF. If one was printed, type its first words as `@ view: WORDS`. "+
+			"Or press Ctrl-D again: the trial run then looks for a view in the answers to your commands.")
+	}
+	return lack == "" && !g.LacksViews(p)
+}
+
+// lackOfBalances says after which set the person has yet to print balances, or returns "".
+func (g *guide) lackOfBalances(p *transcript.Proposal) string {
+	sets := 0
 	for _, read := range p.Read { // also wrong ones show how the program is asked
 		sets += min(read, 1)
 	}
@@ -82,15 +99,14 @@ func (g *guide) MayEnd(out io.Writer, r *transcript.Recording) bool {
 	if p.Console.SkipNext { // no set is begun by a command
 		needed = 1
 	}
-	if sets >= needed {
-		return true
+
+	switch {
+	case sets >= needed:
+		return ""
+	case sets > 0:
+		return "paxbank has read balances after only one set, and needs two. Run the next set"
 	}
-	lack := "paxbank has read no balance yet. Run a set"
-	if sets > 0 {
-		lack = "paxbank has read balances after only one set, and needs two. Run the next set"
-	}
-	g.say(out, "[paxbank] %s and print some balances, or press Ctrl-D again to go on without them.", lack)
-	return false
+	return "paxbank has read no balance yet. Run a set"
 }
 
 // once reports whether something is to be said, which is only the first time.

@@ -12,8 +12,10 @@ import (
 	"paxbank/client/console/recipe"
 	"paxbank/client/console/transcript"
 	"paxbank/client/input/plan"
+	"paxbank/client/input/testset"
 	"paxbank/client/support/escape"
 	"paxbank/client/support/sandbox"
+	"paxbank/client/support/textfmt"
 )
 
 // Project is what is described.
@@ -42,6 +44,8 @@ type Recorder struct {
 	Session operator.Options
 	Plan    *plan.Plan
 	Run     *transcript.Run
+	// NeedsViews: the description is for sets with LF, in Plan or elsewhere. Often only a view shows that it had an effect.
+	NeedsViews bool
 
 	Keyboard *operator.Keyboard
 	Out      io.Writer
@@ -123,6 +127,17 @@ func (s *Recorder) Result() (_ *transcript.Proposal, confirmed bool) {
 	return s.Unconfirmed(), false
 }
 
+// StopsLeaders reports whether a set of a plan has LF.
+func StopsLeaders(p *plan.Plan) bool {
+	isStop := func(c testset.Command) bool { return c.Kind == testset.LeaderFail }
+	return slices.ContainsFunc(p.Sets, func(set plan.Set) bool { return slices.ContainsFunc(set.Commands, isStop) })
+}
+
+// LacksViews reports whether a description needs the field `view`, and does not have it.
+func (s *Recorder) LacksViews(p *transcript.Proposal) bool {
+	return s.NeedsViews && !p.Console.ShowsViews()
+}
+
 // Build builds the project, unless the same command has done so.
 func (s *Recorder) Build(ctx context.Context) (err error) {
 	command := s.buildCommand()
@@ -153,9 +168,10 @@ func (s *Recorder) record(ctx context.Context) error {
 	o := s.Session
 	o.Console = s.Draft.given()
 	if s.Keyboard.Person {
+		views := textfmt.If(s.NeedsViews, "The sets have LF, so also type the command that shows the views, such as PrintView. ")
 		s.say(s.Out, "\nNow operate the program. Its test file is %s; if it asks for the path, type {testset}. "+
-			"Run two sets. After each, print a few balances and the whole database. Then press Ctrl-D. "+
-			"`@ help` shows what you can tell paxbank.\n", escape.Text(o.Name))
+			"Run two sets. After each, print a few balances and the whole database. %sThen press Ctrl-D. "+
+			"`@ help` shows what you can tell paxbank.\n", escape.Text(o.Name), views)
 	}
 	desk := operator.Desk{Keyboard: s.Keyboard, Out: s.Out, Guide: &guide{Recorder: s, interrupted: ctx.Done()}}
 	if s.Draft.Recording != nil {

@@ -428,3 +428,29 @@ func TestWrongBalancesCountAsRead(t *testing.T) {
 		}
 	}
 }
+
+func TestSetsWithLFNeedAView(t *testing.T) {
+	top, _ := topology.Uniform(1, 3, 30, 10)
+	file, _ := testset.Parse("t.csv", []byte("1,\"(21, 22, 3)\"\n"))
+	run := &transcript.Run{Sets: []*testset.Set{&file.Sets[0]}, On: []*topology.Topology{top}}
+	typed := []transcript.Typed{{Before: "> ", Line: "go"}, {Before: "> ", Line: "b 21"}, {Before: "n1: 7\n> ", Line: "views"}}
+	for _, c := range []struct {
+		needsViews bool
+		answer     string
+		asks       bool
+	}{
+		{true, "no such command", true},
+		{true, "NEW-VIEW ballot 2 from n2", false},
+		{false, "no such command", false},
+	} {
+		g := &guide{Recorder: &Recorder{Run: run, Draft: &Draft{}, Wrap: strings.Clone, NeedsViews: c.needsViews}}
+		r := &transcript.Recording{Typed: typed, After: c.answer + "\n> "}
+		var said strings.Builder
+		if mayEnd := g.MayEnd(&said, r); mayEnd == c.asks || strings.Contains(said.String(), "shows the views") != c.asks {
+			t.Errorf("%+v: it may end: %t, and says %q", c, mayEnd, said.String())
+		}
+		if !g.MayEnd(io.Discard, r) {
+			t.Errorf("%+v: the second Ctrl-D does not end it", c)
+		}
+	}
+}
