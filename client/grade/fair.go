@@ -24,8 +24,9 @@ var (
 	errStoodStill = errors.New("paxbank was stopped meanwhile, or the machine slept, so this is no result: grade it again")
 )
 
-// runFairly performs the last run of an attempt. A console that loses points runs again without the saved state that
-// it was handed in with. Nodes have none, since they cannot write to the project.
+// runFairly performs the last run of an attempt. A console that loses points and has shown wrong balances at its start
+// runs again without the saved state that it was handed in with. Nodes have none, since they cannot write to the
+// project.
 func (r *runner) runFairly(ctx context.Context, a *attempt) (score.Outcome, error) {
 	run := a.lastRun()
 	outcome, saved, err := r.runUndisturbed(ctx, a)

@@ -2,12 +2,12 @@ package operator
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"path"
 	"slices"
 
 	"paxbank/client/console/transcript"
+	"paxbank/client/input/testset"
 	"paxbank/client/record"
 	"paxbank/client/support/escape"
 	"paxbank/client/support/textfmt"
@@ -15,7 +15,7 @@ import (
 )
 
 // Many projects are handed in with the database of their last run, so that item 1 begins with 7 and not 10. This file
-// finds the files that are to blame: it starts the program without some of those that it opens, and asks before any set.
+// finds the files that are to blame: it starts the program without some of those that it opens, and asks for balances.
 
 // maxRemovals is the number of groups of files without which the program is started. Each costs a start.
 const maxRemovals = 3
@@ -30,9 +30,10 @@ func (t *Trial) blameSavedState(ctx context.Context, o Options, c *transcript.Ca
 
 	items := c.Asked(0) // those of the first set
 	o.Note = "paxbank: asking before the first set"
-	wrong, _, err := wrongBalanceAtStart(ctx, o, c, items)
-	if err != nil || wrong == nil {
-		return err
+	beginning := func(o Options) startOfBank { return askBeforeAnySet(ctx, o, c, items) }
+	wrong := beginning(o).wrong
+	if wrong == nil {
+		return ctx.Err()
 	}
 
 	bank := c.Topology
@@ -41,7 +42,7 @@ func (t *Trial) blameSavedState(ctx context.Context, o Options, c *transcript.Ca
 	t.Defect = &transcript.Defect{Reason: before}
 	t.Seen.Suspect = "balance" // the field `balance` may also have read a number that is no balance
 
-	if files := removalThatHelps(ctx, o, c, items, groupsToTry(t.opened)); files != nil {
+	if files := removalThatHelps(o, groupsToTry(t.opened), beginning); files != nil {
 		reason := fmt.Sprintf("the bank starts from saved state that was handed in (%s); %s", Listed(files), before)
 		t.Defect = &transcript.Defect{Field: "setup", Works: "setup: " + removeCommand(files), Reason: reason}
 	}
@@ -55,16 +56,15 @@ func groupsToTry(opened []string) [][]string {
 	return groups[:min(len(groups), maxRemovals)]
 }
 
-// removalThatHelps returns the first group of files without which some items begin with their initial balances, or nil.
-func removalThatHelps(ctx context.Context, o Options, c *transcript.Calibration, items []int64, groups [][]string) []string {
+// removalThatHelps returns the first group of files without which a program begins with right balances, or nil.
+func removalThatHelps(o Options, groups [][]string, beginning func(Options) startOfBank) []string {
 	for _, files := range groups {
 		if files == nil {
 			continue
 		}
 		changed := o
 		changed.Console, changed.Note = Without(o.Console, files), "paxbank: trying "+removeCommand(files)
-		wrong, answered, _ := wrongBalanceAtStart(ctx, changed, c, items) // a start that fails gives no answer
-		if answered && wrong == nil {
+		if start := beginning(changed); start.answered && start.wrong == nil { // a start that fails gives no answer
 			return files
 		}
 	}
@@ -72,16 +72,20 @@ func removalThatHelps(ctx context.Context, o Options, c *transcript.Calibration,
 }
 
 // SavedState returns the files or folders of a project without which its bank begins with the initial balances of
-// some items. It returns nil if the bank does so anyway, or if no removal helps. If the program cannot be asked before
-// its first set, it returns the files that it writes to.
+// some items. It returns nil unless the program has shown that it begins with others, and a removal helps.
 func SavedState(ctx context.Context, o Options, c *transcript.Calibration, items []int64) []string {
-	wrong, answered, _ := wrongBalanceAtStart(ctx, o, c, items)
-	if answered && wrong == nil {
-		return nil
+	// What counts is the start of a set: some programs run their first one unasked, and some reset their bank only then.
+	c = c.Involving(items)
+	beginning := func(o Options) startOfBank { return askAfterATransfer(ctx, o, c, items) }
+	start := beginning(o)
+	written, read := start.written, start.read
+	if !start.answered { // the saved state may keep it from running a set
+		beginning = func(o Options) startOfBank { return askBeforeAnySet(ctx, o, c, items) }
 	}
-	written, read := openedInASet(ctx, o, c, items)
-	if !answered {
-		return written
+
+	// Saved state shows at every start, while a race might seem to be cured by any removal.
+	if seemsRight := start.answered && start.wrong == nil; seemsRight || beginning(o).wrong == nil {
+		return nil
 	}
 
 	var folders []string // a database may refuse a folder that lacks some of its files
@@ -91,23 +95,57 @@ func SavedState(ctx context.Context, o Options, c *transcript.Calibration, items
 		}
 	}
 	groups := append([][]string{written, folders}, groupsToTry(slices.Concat(written, read))...)
-	return removalThatHelps(ctx, o, c, items, groups)
+	return removalThatHelps(o, groups, beginning)
 }
 
-// openedInASet returns the openedFiles of a program that has run one set, and was asked for some items. It may open
-// the file of an item only then.
-func openedInASet(ctx context.Context, o Options, c *transcript.Calibration, items []int64) (written, read []string) {
+// startOfBank is what a new start of a program has shown of the balances that it begins with.
+type startOfBank struct {
+	answered      bool            // it has shown any balance
+	wrong         *record.Printed // the first that it cannot have from the initial balances, or nil
+	written, read []string        // see openedFiles
+}
+
+// startShownBy looks for a wrong start in the answers of a program that was given a set.
+func startShownBy(answers []transcript.Part, d *transcript.Console, c *transcript.Calibration, given *testset.Set) startOfBank {
+	balances := d.Read(answers, c.Topology).Balances
+	return startOfBank{answered: len(balances) > 0, wrong: c.OfOtherStart(balances, given)}
+}
+
+// askBeforeAnySet starts the program, and asks it for some items.
+func askBeforeAnySet(ctx context.Context, o Options, c *transcript.Calibration, items []int64) startOfBank {
+	if o.Console.RunsFirst && o.Console.Type == nil { // it cannot be asked before its first set
+		return startOfBank{}
+	}
 	s, err := Start(ctx, Calibrating(o, c))
 	if s == nil {
-		return nil, nil
+		return startOfBank{}
 	}
 	defer s.Close()
-	if err == nil { // only its files matter, however the set ends
-		_, _ = s.Give(ctx, &c.Sets[0], c.Topology, Position{First: true})
-		_ = clock.Sleep(ctx, o.settle())
-		_, _ = s.Ask(ctx, c.Topology, items)
+	var answers []transcript.Part
+	if err == nil {
+		answers, _ = s.Ask(ctx, c.Topology, items) // a program that cannot answer yet shows nothing
 	}
-	return s.workspace.openedFiles(s.processes.host)
+	return startShownBy(answers, o.Console, c, &testset.Set{})
+}
+
+// askAfterATransfer starts the program, gives it the first set of a calibration, and asks it for some items. It may open
+// the file of an item only then.
+func askAfterATransfer(ctx context.Context, o Options, c *transcript.Calibration, items []int64) startOfBank {
+	s, err := Start(ctx, Calibrating(o, c))
+	if s == nil {
+		return startOfBank{}
+	}
+	defer s.Close()
+	var answers []transcript.Part
+	if err == nil { // only its balances and files matter, however the set ends
+		printed, _ := s.runSet(ctx, &c.Sets[0], Position{First: true}, nil)
+		_ = clock.Sleep(ctx, o.settle())
+		answers, _ = s.Ask(ctx, c.Topology, items)
+		answers = slices.Concat(printed, answers) // it may print its balances by itself
+	}
+	start := startShownBy(answers, o.Console, c, &c.Sets[0])
+	start.written, start.read = s.workspace.openedFiles(s.processes.host)
+	return start
 }
 
 // Without returns a description that removes files or folders of the project before every start.
@@ -117,30 +155,6 @@ func Without(c *transcript.Console, files []string) *transcript.Console {
 		changed.Setup = append([]string{escape.CommandLine(append([]string{"rm", "-rf", "--"}, files...))}, c.Setup...)
 	}
 	return &changed
-}
-
-// wrongBalanceAtStart starts the program, and asks it for some items before any set. It returns the first balance that
-// is not the initial one, or nil, and whether the program has shown any balance.
-func wrongBalanceAtStart(
-	ctx context.Context, o Options, c *transcript.Calibration, items []int64,
-) (wrong *record.Printed, answered bool, err error) {
-	if o.Console.RunsFirst && o.Console.Type == nil { // it cannot be asked before its first set
-		return nil, false, nil
-	}
-	s, failed := Start(ctx, Calibrating(o, c))
-	if s == nil {
-		return nil, false, failed
-	}
-	if failed == nil {
-		answers, _ := s.Ask(ctx, c.Topology, items) // a program that cannot answer yet shows nothing
-		for _, b := range o.Console.Read(answers, c.Topology).Balances {
-			answered = true
-			if wrong == nil && b.Balance != c.Topology.Balance(b.Item) {
-				wrong = &b
-			}
-		}
-	}
-	return wrong, answered, errors.Join(s.Close(), ctx.Err())
 }
 
 // similarFiles groups files by their directory and extension, in the order of their first members.

@@ -81,6 +81,38 @@ func (c *Calibration) FileOf(d *Console, set *testset.Set) []byte {
 	return other.File(d)
 }
 
+// Involving returns the calibration with a first set of one transfer, from the first of some items. A program that lists
+// only the items of its transfers then shows that one.
+func (c *Calibration) Involving(items []int64) *Calibration {
+	if len(items) == 0 {
+		return c
+	}
+	t, from := c.Topology, items[0]
+	cluster, _ := t.Items.Cluster(from)
+	to := t.Items.Ranges[cluster].Last
+	if to == from {
+		to = t.Items.Ranges[cluster].First
+	}
+
+	other := *c
+	other.Sets = slices.Clone(c.Sets)
+	other.Sets[0].Commands = []testset.Command{testset.NewTransfer(t, from, to, 1)}
+	return &other
+}
+
+// OfOtherStart returns the first balance that a new bank has neither before nor after a set of the calibration, or nil.
+func (c *Calibration) OfOtherStart(balances []record.Printed, set *testset.Set) *record.Printed {
+	after := serialBalances(set, c.Topology)
+	for i, b := range balances {
+		final, isOfSet := after[b.Item]
+		isAsAfter := isOfSet && b.Balance == final
+		if b.Balance != c.Topology.Balance(b.Item) && !isAsAfter {
+			return &balances[i]
+		}
+	}
+	return nil
+}
+
 // Needed returns how many sets confirm a description. A program that is restarted for each set never
 // runs a second one.
 func (c *Calibration) Needed(d *Console) int {

@@ -182,3 +182,68 @@ func TestSavedStateThatOnlyItsItemOpens(t *testing.T) {
 		}
 	})
 }
+
+// A second run is a second chance for a race, so only a wrong start earns one.
+func TestOnlyAWrongStartIsSavedState(t *testing.T) {
+	t.Parallel()
+	const runsFirst = "first_set: runs\n"
+	for name, c := range map[string]struct {
+		habits, description, saved string
+		isFound                    bool
+	}{
+		"loaded":                        {"", "", "4", true},
+		"loaded, and runs at once":      {"at-once", runsFirst, "4", true},
+		"loaded, and lists its own":     {"own-items", "", "4", true},
+		"loaded, and crashes in a set":  {"crashes", "", "4", true},
+		"initial, and runs at once":     {"at-once", runsFirst, "10", false},
+		"reset, and runs at once":       {"at-once reset-at-start", runsFirst, "4", false},
+		"reset when a set begins":       {"reset-in-set", "", "4", false},
+		"reset, and misses a transfer":  {"at-once reset-at-start misses", runsFirst, "4", false},
+		"reset, and has a race at once": {"at-once reset-at-start race", runsFirst, "4", false},
+	} {
+		has := func(habit string) bool { return slices.Contains(strings.Fields(c.habits), habit) }
+		starts := 0
+		p := newVirtualProject(t, oneSet, func(p *process) {
+			starts++
+			saved, hasRun := p.load("db"), false
+			balance := numbers(cmp.Or(saved, "10"))[0] // of item 21, which sends
+			p.store("db", fmt.Sprint(balance))
+			if has("reset-at-start") {
+				balance = 10
+			}
+			runSet := func() {
+				transfer := numbers(p.sets(p.args[1])[1][0][1])
+				switch hasRun = true; {
+				case has("crashes") && saved != "":
+					panic("duplicate key")
+				case has("reset-in-set"):
+					balance = 10
+				case has("misses"):
+					return
+				case has("race") && starts == 1:
+					balance -= transfer[2]
+				}
+				balance -= transfer[2]
+			}
+			if has("at-once") {
+				runSet()
+			}
+			for {
+				if p.ask("> ") == "go" {
+					runSet()
+				} else if hasRun || !has("own-items") {
+					p.printf("n%d: %d\n", owners(21)[0], balance)
+				}
+			}
+		})
+		p.virtual["rm"] = func(p *process) { must(0, os.Remove(p.path(p.args[len(p.args)-1]))) }
+		must(0, os.Chtimes(p.write("db", c.saved), time.Unix(1, 0), time.Unix(1, 0)))
+		o := p.options("start: BANK {testset}\nprompt: '> '\nnext: go\nask: ['show {item}']\nrestart: each_set\n" + c.description)
+		calibration := p.calibration()
+		p.inItsTime(func(ctx context.Context) {
+			if got := operator.SavedState(ctx, o, calibration, []int64{21}); slices.Equal(got, []string{"db"}) != c.isFound {
+				t.Errorf("%s: got %q", name, got)
+			}
+		})
+	}
+}
