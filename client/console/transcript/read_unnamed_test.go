@@ -103,6 +103,16 @@ func TestUnnamedReplicasWithKeptBalances(t *testing.T) {
 	}
 }
 
+// Nothing says which node LF has stopped in set 1, so any node that is down in set 2 may have its balances.
+func TestNodeThatWasChosenForALineDecidesNoLaterSet(t *testing.T) {
+	for _, live := range []string{"n1, n2", "n1, n3", "n2, n3"} {
+		sets := "1" + leaderDown + `2,"(21, 22, 4)","[` + live + `]"`
+		if got := unnamedVerdicts(t, true, "BALANCE", sets, "10 6 6/10 14 14", "10 2 2/10 18 18"); got != "pass pass" {
+			t.Errorf("with %s live: %s", live, got)
+		}
+	}
+}
+
 func TestALogOfAnItemIsNotItsReplicas(t *testing.T) {
 	const text = "Account 21\nbalance: 9\nAccount 21\nbalance: 8\nAccount 21\nbalance: 7\n"
 	if got := balances(&Console{OneReplica: true}, text, 1, 1); got != "/21=7" {
