@@ -124,7 +124,7 @@ func (l *learning) result(d *cli) (text string, done []string, err error) {
 func (l *learning) noteViews(d *cli, p *transcript.Proposal) {
 	if l.LacksViews(p) {
 		d.note("The description has no `view`, so points for sets with LF may wait. If the program has a command that " +
-			"shows its views, describe it again, and type that command after a set with LF.")
+			"shows its views, describe it again, type that command after a set with LF, and then a view's first words as `@ view: WORDS`.")
 	}
 }
 

@@ -31,7 +31,7 @@ func viewLine(line string) string {
 
 // viewField returns the pattern for lines such as this one. The first node that it names is taken for the leader.
 func viewField(r *names, line string) Field {
-	pattern := "(?P<ballot>" + general(line) + ")"
+	pattern := "(?P<ballot>" + general(upToBallot(line)) + ".*)"
 	for _, at := range word.FindAllStringIndex(line, -1) {
 		if _, ok := r.node(line[at[0]:at[1]]); ok && !isNumber(line[at[0]:at[1]]) {
 			pattern = "(?P<ballot>" + general(line[:at[0]]) + `(?P<leader>\w+).*)`
@@ -39,6 +39,16 @@ func viewField(r *names, line string) Field {
 		}
 	}
 	return guess("view", scalar(pattern), "looks like a new-view message")
+}
+
+// upToBallot cuts a line after its first number that names no node or cluster. What follows differs from view to view,
+// as the entries of a log do.
+func upToBallot(line string) string {
+	withoutPlaces := placeName.ReplaceAllStringFunc(line, func(name string) string { return strings.Repeat(" ", len(name)) })
+	if at := digits.FindStringIndex(withoutPlaces); at != nil {
+		return line[:at[1]]
+	}
+	return line
 }
 
 // reportFields returns `view` and `performance`, as far as the parts have such lines.

@@ -131,3 +131,16 @@ func TestLogsOfNodesDoNotHideAnUnusualAnswer(t *testing.T) {
 		t.Errorf("right %v, wrong %v:\n%s", p.Right, p.Wrong, p.YAML(""))
 	}
 }
+
+func TestAViewIsReadWhateverItsLogHas(t *testing.T) {
+	top := topology.Default()
+	field := viewField((&Console{}).names(top), "NEW-VIEW at server 2: ballot (2, 2), log [(A, B, 3)]")
+	console, err := ParseConsole("c.yaml", []byte(field.Text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const printed = "NEW-VIEW at server 3: ballot (3, 3), log []\nNEW-VIEW at server 3: ballot (4, 1), log [(C, D, 1), (A, B, 3)]\nNEW-VIEW at server 1: none\n"
+	if views := console.Read([]Part{{Text: printed}}, top).Views; len(views) != 2 {
+		t.Errorf("%s reads %v", field.Text, views)
+	}
+}
