@@ -123,6 +123,7 @@ var changes = []struct {
 	{"consoles", setup{}, top("consoles", "descriptions"), runsAgain},
 	{"own_console", ownConsole, top("own_console", "true"), runsAgain},
 	{"unjudged_reads", setup{}, top("unjudged_reads", "pass"), independent},
+	{"unjudged_leader_stops", setup{}, top("unjudged_leader_stops", "pass"), independent},
 	{"manifest", ownNode, top("manifest", "ignored"), runsAgain},
 	{"overrides", setup{}, top("overrides", ""), independent},
 	{"scale_to", setup{}, top("scale_to", "50"), independent},

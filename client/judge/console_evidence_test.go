@@ -223,3 +223,14 @@ func TestDisputedItemCountsOnce(t *testing.T) {
 		t.Errorf("got %v", gaps)
 	}
 }
+
+func TestPointsOfAFailedSetAlsoNeedItsLeaderStop(t *testing.T) {
+	for printed, notShown := range map[string]bool{"3=9 4=11": true, "3=10/9/9 4=10/11/11": false} {
+		set := judgetest.ShownSet(t, outcome.Rules{NoLockAborts: true}, "(1,2,1) LF (3,4,1) || 1=9 2=11 "+printed)
+		set.Set.Number = 1
+		v := judge.Judge(set, rowsOf(t, "1,balance,1,9\n1,balance,2,99\n"))
+		if v.Verdict != Fail || v.Score != 1 || strings.Contains(brief(&v), "leader-stop-not-shown") != notShown {
+			t.Errorf("%s: %s, %g points", printed, brief(&v), v.Score)
+		}
+	}
+}

@@ -144,7 +144,7 @@ var doubtfulPasses = []doubtfulPass{
 		},
 	},
 	{
-		score.Review{Cause: "passed, but nothing shows that `LF` stopped a leader", Next: "A bank that ignores `LF` would pass too. Read its code, or set `leader_stops: shown` in the course."},
+		score.Review{Cause: "passed, but nothing shows that `LF` stopped a leader", Next: "A bank that ignores `LF` would pass too. Read its code."},
 		func(_ *score.SectionRun, set *score.SetRun) bool {
 			return set.Verdict == result.Pass && slices.ContainsFunc(set.NotJudged, gap.Gap.Doubtful)
 		},

@@ -31,6 +31,8 @@ func examineConsole(set *record.Set, rows, expected []testset.Expectation) (*onc
 	}
 	if results.Verdict() == result.Pass {
 		results = onconsole.QualifyPass(results, evidence)
+	} else if mayEarnPoints := len(rows) > 0; mayEarnPoints {
+		results.Merge(onconsole.LeaderStopsNotShown(evidence))
 	}
 	return evidence, results
 }

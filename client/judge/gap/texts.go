@@ -49,7 +49,7 @@ var gapTexts = map[Kind]gapText{
 	LeaderStop: {
 		one: "LF", many: "LFs",
 		reason: "nothing shows that it stopped a leader",
-		staff:  "`leader_stops: shown` in a course file makes such a set unknown",
+		staff:  "in grading its points wait; a console can show it with `view` and a command in `ask`",
 	},
 	Cancelling: {
 		one: "transfer", many: "transfers",
