@@ -284,7 +284,7 @@ func (m *modelBank) withMistake(amount int64) [5]map[int64]int64 {
 func TestNoOrderOfUnnamedLinesDecidesARandomSet(t *testing.T) {
 	top, _ := topology.Uniform(1, 5, modelItems, 10)
 	console := &Console{OneReplica: true}
-	for seed := range testenv.Seeds(uint64(80)) {
+	for seed := range testenv.Seeds(t, uint64(80)) {
 		keep, order := seed%2 == 1, []string{setting.Serial, setting.Free, ""}[seed%3]
 		bank := &Bank{Keep: keep, Order: order, Semantics: setting.Lenient, Rules: outcome.Rules{NoLockAborts: seed%4 < 2}}
 		model, rows := &modelBank{Rand: rand.New(rand.NewPCG(seed, 0))}, ""
