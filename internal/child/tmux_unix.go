@@ -28,6 +28,22 @@ var tmuxValue = regexp.MustCompile(`^(.+),[0-9]+,([0-9]+)$`)
 
 func (p listed) isTmuxServer() bool { return strings.HasPrefix(p.name, "tmux") && p.session == p.pid }
 
+// Unshared returns the processes that are neither a tmux server nor below one. Parents come before their
+// children in pids.
+func Unshared(pids []int) []int {
+	byID := map[int]listed{}
+	for _, p := range processes.current().all {
+		byID[p.pid] = p
+	}
+
+	shared := map[int]bool{}
+	for _, pid := range pids {
+		p, isListed := byID[pid]
+		shared[pid] = isListed && (p.isTmuxServer() || shared[p.parent])
+	}
+	return slices.DeleteFunc(slices.Clone(pids), func(pid int) bool { return shared[pid] })
+}
+
 // clientMark returns clientVariable of an environment with one more mark.
 func clientMark(environment []string, mark string) string {
 	return clientVariable + "=" + strings.TrimSpace(valueIn(environment, clientVariable)+" "+mark)

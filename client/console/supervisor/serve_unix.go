@@ -21,7 +21,8 @@ import (
 // The supervisor takes over here and not in main, so that programs which run consoles need no
 // call of their own for it.
 func init() {
-	if os.Getenv(variable) == "" {
+	mode := sandbox.Mode(os.Getenv(variable))
+	if mode == "" {
 		return
 	}
 	os.Unsetenv(variable)
@@ -34,7 +35,7 @@ func init() {
 		started: map[int]bool{}, families: map[int]*child.Family{}, exits: map[int]sandbox.Result{}, terminals: map[int]uint64{},
 	}
 	err := s.serve()
-	s.killAll()
+	s.killAll(mode)
 	if !errors.Is(err, io.EOF) {
 		fmt.Fprintln(os.Stderr, err)
 		syscall.Exit(1)
@@ -146,9 +147,20 @@ func (s *server) reap() bool {
 	}
 }
 
-func (s *server) killAll() {
+// killAll ends all that was started. Without a sandbox, that may be a tmux server which the user has joined since. It
+// stays, and the end of the supervisor's own family closes the sessions that the programs have opened.
+func (s *server) killAll(mode sandbox.Mode) {
 	for left := true; left; left = s.reap() {
 		pids := descendants()
+		sparesSome := false
+		if mode == sandbox.None {
+			own := child.Unshared(pids)
+			pids, sparesSome = own, len(own) < len(pids)
+		}
+		if sparesSome && len(pids) == 0 {
+			return
+		}
+
 		for group := range s.started {
 			pids = append(pids, -group)
 		}

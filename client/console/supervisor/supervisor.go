@@ -22,7 +22,7 @@ import (
 	"paxbank/client/support/sandbox"
 )
 
-// variable is set in the process that is to be the supervisor.
+// variable is set in the process that is to be the supervisor, to the mode of its sandbox.
 const variable = "PAXBANK_SUPERVISOR"
 
 const (
@@ -92,7 +92,7 @@ func Start(step sandbox.Step) (*Supervisor, error) {
 		policy.Visible = append(slices.Clone(policy.Visible), self)
 	}
 	step.Policy, step.Args, step.Stdin = &policy, []string{executable(self)}, theirs
-	step.Env = append(slices.Clone(step.Env), variable+"=1")
+	step.Env = append(slices.Clone(step.Env), variable+"="+string(policy.Mode))
 	process, err := sandbox.Start(step)
 	if err != nil {
 		conn.Close()

@@ -5,13 +5,17 @@ package supervisor
 import (
 	"bufio"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
 	"paxbank/client/support/sandbox"
+	"paxbank/internal/testenv"
 )
 
 func started(t *testing.T) (s *Supervisor, dir string) {
@@ -78,5 +82,45 @@ func TestNoProcessIsLeft(t *testing.T) {
 		if _, err := io.ReadAll(output); err != nil {
 			t.Errorf("after %s a process still holds the output: %v", name, err)
 		}
+	}
+}
+
+func TestTheUsersTmuxSessionOutlivesAConsole(t *testing.T) {
+	testenv.NeedLinux(t)
+	testenv.Need(t, "tmux")
+	s, dir := started(t)
+	sockets, err := os.MkdirTemp("", "tmux") // the path of a socket must be short
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer os.RemoveAll(sockets)
+	tmux := "tmux -f /dev/null -S " + filepath.Join(sockets, "socket") + " "
+	defer testenv.Try(t, dir, "sh", "-c", tmux+"kill-server")
+	open := func(session string) string {
+		return tmux + "new-session -d -s " + session + " '" + tmux + "wait-for -S " + session + "; exec sleep 60' && " +
+			tmux + "wait-for " + session
+	}
+
+	_, output := spawn(t, s, dir, open("bank")+" && echo up && sleep 60")
+	if _, err := output.ReadString('\n'); err != nil {
+		t.Fatal(err)
+	}
+	testenv.Run(t, dir, "sh", "-c", open("essay"))
+	paneOf := func(session string) int {
+		pid, err := strconv.Atoi(strings.TrimSpace(testenv.Run(t, dir, "sh", "-c", tmux+"list-panes -F '#{pane_pid}' -t "+session)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return pid
+	}
+	bank, essay := paneOf("bank"), paneOf("essay")
+
+	s.Close()
+	runs := func(pid int) bool {
+		command, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid)) // it is empty once the process has ended
+		return len(command) > 0
+	}
+	if runs(bank) || !runs(essay) {
+		t.Errorf("the console's session runs: %t; the user's: %t", runs(bank), runs(essay))
 	}
 }
