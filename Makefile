@@ -87,8 +87,9 @@ AT_ONCE = $(if $(SMALL_MACHINE),-p 4 -parallel 4)
 # Four programs keep such a machine busy. A second thread in each would only spin, which costs a tenth.
 ONE_THREAD = $(if $(SMALL_MACHINE),GOMAXPROCS=1)
 
-# The tests of whole programs are all long, and linking them only to skip them would take time.
-QUICK = $$($(GO) list -e -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./... | grep -v /client/e2e/)
+# Whole programs, examples and tools have mostly long tests. Linking those only to skip them would take time.
+ONLY_LONG = client/e2e|examples|site|internal/gen|server/sim/cmd
+QUICK = $$($(GO) list -e -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./... | grep -vE '^paxbank/($(ONLY_LONG))/')
 
 test:
 	@{ $(ONE_THREAD) $(GO) test $(GO_TEST_FLAGS) $(AT_ONCE) $(TESTFLAGS) $(QUICK); echo "go test ended with $$?"; } | bash internal/testenv/summary.sh
