@@ -69,10 +69,10 @@ func TestMutualTLS(t *testing.T) {
 		code int
 		want string
 	}{
-		{with("--tls", "certs/driver"), 69, "client: node n2 has no certificate that can be used: "},
+		{with("--tls", "certs/driver"), 69, "paxbank: node n2 has no certificate that can be used: "},
 		{with("--tls", "certs/client"), 64, `the certificate of "client" lacks the role "control"`},
-		{with("--tls", "certs"), 64, "client: --tls: certs/cert.pem: no such file or directory"},
-		{with("--tls", "certs/driver", "--sandbox", "auto"), 64, "client: --sandbox and --tls exclude each other"},
+		{with("--tls", "certs"), 64, "paxbank: --tls: certs/cert.pem: no such file or directory"},
+		{with("--tls", "certs/driver", "--sandbox", "auto"), 64, "paxbank: --sandbox and --tls exclude each other"},
 	} {
 		out, code := run("paxbank", c.args...)
 		if code != c.code || !strings.Contains(out, c.want) {

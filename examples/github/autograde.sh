@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # An autograder for classrooms that run a script in every submission and read the points from
-# a file in Gradescope's format. For Classroom 50, use autograder.py. It needs only the released client:
+# a file in Gradescope's format. For Classroom 50, use autograder.py. It needs only the release:
 #
-#   CLIENT=/opt/paxbank/client TESTSET=/opt/paxbank/testsets/course.csv autograde.sh
+#   CLIENT=/opt/paxbank/paxbank TESTSET=/opt/paxbank/testsets/course.csv autograde.sh
 #
 # RESULT (default: results.json) has a list of tests, each with name, score, max_score, status
 # and output. Their scores add up to that of the submission.
 set -euo pipefail
-client=${CLIENT:-client}
+client=${CLIENT:-paxbank}
 testset=${TESTSET:-$(dirname "$(command -v "$client")")/testsets/course.csv}
 result=${RESULT:-results.json}
 

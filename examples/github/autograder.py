@@ -61,14 +61,14 @@ def set_up_go() -> None:
 
 def install(directory: Path) -> Path:
     """Returns the program: one beside this script, or else that of the release."""
-    program = HERE / "client"
+    program = HERE / "paxbank"
     if not program.exists():
         with urllib.request.urlopen(ARCHIVE, timeout=60) as response:
             archive = response.read()
         if hashlib.sha256(archive).hexdigest() != SHA256.split()[0]:
             sys.exit(f"autograder.py: {ARCHIVE} does not have the checksum {SHA256}")
         with tarfile.open(fileobj=io.BytesIO(archive)) as release:
-            members = [member for member in release if Path(member.name).parts[1:] == ("client",)]
+            members = [member for member in release if Path(member.name).parts[1:] == ("paxbank",)]
             content = release.extractfile(members[0]) if members else None
             if content is None:
                 sys.exit(f"autograder.py: {ARCHIVE} is not a release of paxbank")
