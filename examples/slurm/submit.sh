@@ -12,8 +12,9 @@ suite=$1 shards=$2
 shift 2
 here=$(cd "$(dirname "$0")" && pwd)
 mkdir -p results
-# The jobs inherit this. Their logs have the scores.
+# The jobs inherit this. Their logs have the scores, so they are no more open than the suite.
 umask o=
+[ -n "$(find -L "$suite" -perm -g=r)" ] || umask g=
 
 array=$(sbatch --parsable --array="1-$shards" --export="ALL,SHARDS=$shards" "$here/grade.sbatch" "$suite" "$@")
 # afterany: also when a job failed, since the gradebook says what is missing.
