@@ -1,12 +1,18 @@
 #!/usr/bin/env bash
 # record.sh DIR NAME: writes NAME.tar.gz, with a run, a benchmark and a graded class as paxbank and
-# paxbank-server in DIR store them.
+# paxbank-server in DIR store them. It also replaces help.txtar with their help.
 set -euo pipefail
 archive=$(cd "$(dirname "$0")" && pwd)/$2.tar.gz
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cp "$1/paxbank" "$1/paxbank-server" "$work"
 cd "$work"
+
+mapfile -t commands < <(./paxbank --help | sed -nE 's/^  ([a-z]+) +[A-Z].*/paxbank \1/p')
+for command in "${commands[@]}" paxbank-server; do
+	echo "-- $command --help --"
+	sh -c "PATH=\$PWD:\$PATH; $command --help" 2>&1
+done >"$(dirname "$archive")/help.txtar"
 
 printf '%s\n' 'Set Number,Transactions,Live Nodes' '1,"(1, 2, 3)",' ',"(3, 11, 4)",' ',(11),' '2,F(n2),' ',"(1, 2, 11)",' ',"(1, 2, 1)",' ',R(n2),' >a.csv
 # The second row is wrong, so that a failure is stored too. Gradings with it end with 2.
