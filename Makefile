@@ -1,7 +1,7 @@
 # make            build bin/paxbank and bin/paxbank-server
 # make install    install paxbank and paxbank-server; PREFIX=~/.local, DESTDIR=
 # make test       the quick suite; TESTFLAGS=-count=1 without the cache, TESTFLAGS=-race
-# make test-all   all tests, and then the race detector where goroutines share memory; ONLY=long or race, TIMEOUT=15m
+# make test-all   all tests, and then the race detector where goroutines share memory; ONLY=usual, seldom or race
 # make race       all tests afresh, every package with the race detector
 # make sim        the simulator: SEEDS=n FIRST=n FOR=10m, or SEED=n V=1 to repeat one; SHAPE=3x3 FAULTS=rift,crash
 # make sim-grade  the simulator of grading: SEEDS=n FIRST=n, or SEED=n to repeat one

@@ -70,7 +70,7 @@ func TestWorkbook(t *testing.T) {
 	expect("Needs a look", "C2", "Grade again with --fetch.", true)
 }
 
-func TestPage(t *testing.T) {
+func TestClassPageInABrowser(t *testing.T) {
 	root, dir := testenv.ModuleRoot(t), t.TempDir()
 	browser.Find(t, root)
 	pages := map[string]string{"report.html": `<title>the report</title><a href="100.html">the class</a>`}

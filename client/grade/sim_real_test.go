@@ -98,7 +98,7 @@ func withProcesses(t *testing.T) func(*world, command) int {
 }
 
 // The same rules hold without stand-ins.
-func TestRealProcesses(t *testing.T) {
+func TestHistoriesWithRealProcesses(t *testing.T) {
 	testenv.Long(t)
 	needSandbox(t)
 	troubles := []trouble{noBuildSandbox, noNodeSandbox, workersEnded, workerEndedOnce}

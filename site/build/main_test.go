@@ -17,9 +17,9 @@ import (
 	"paxbank/site/page"
 )
 
-// TestPage builds the page, serves it below a path like any static web server, and drives it in
+// TestSiteInABrowser builds the page, serves it below a path like any static web server, and drives it in
 // a browser: site/test.
-func TestPage(t *testing.T) {
+func TestSiteInABrowser(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir("../..")
 	browser.Find(t, ".") // else there is nothing to do

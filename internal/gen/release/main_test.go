@@ -21,7 +21,7 @@ import (
 )
 
 // The archive for this system has a program that runs alone, and nothing of the server.
-func TestArchive(t *testing.T) {
+func TestReleaseArchive(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir("../../..")
 	r := release{label: "v1.2.3", time: time.Unix(1_700_000_000, 0).UTC()}

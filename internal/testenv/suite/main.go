@@ -1,7 +1,7 @@
 // Command suite is `make test-all`. It gives gotestsum the packages in batches, since some get the race detector and
 // others need an idle machine. It ends with what was skipped, and what to install for that.
 //
-//	go run ./internal/testenv/suite [-strict] [-only long|race] [-after-quick FILE] [-events FILE] -- [flags of go test]
+//	go run ./internal/testenv/suite [-strict] [-only usual|seldom|race] [-after-quick FILE] [-events FILE] -- [flags of go test]
 package main
 
 import (
@@ -28,7 +28,7 @@ func goCommand(args ...string) *exec.Cmd {
 
 var (
 	strict     = flag.Bool("strict", false, "fail on every skip that package testenv does not allow")
-	only       = flag.String("only", "", "long: no tests with the race detector; race: only those")
+	only       = flag.String("only", "", "one part: usual, seldom, or race for the tests with the race detector")
 	afterQuick = flag.String("after-quick", "", "the output of make test TESTFLAGS=-v: leave out the tests that it has passed whole")
 	eventsFile = flag.String("events", "bin/test-all.json", "write the output of go test -json to this file")
 )
@@ -43,35 +43,35 @@ func main() {
 
 func hasRaceDetector() bool { return goCommand("build", "-race", "runtime/race").Run() == nil }
 
-// longBatches plans the tests without the race detector.
-func longBatches() ([]batch, error) {
+// chosenBatches returns the batches that the flags ask for, in their order.
+func chosenBatches() ([]batch, error) {
 	pkgs, err := listPackages()
 	if err != nil {
 		return nil, err
 	}
-	var quickRun []byte
+	var output []byte
 	if *afterQuick != "" {
-		quickRun, err = os.ReadFile(*afterQuick)
-	}
-	return planLong(pkgs, readQuickRun(string(quickRun))), err
-}
-
-// chosenBatches returns the batches that the flags ask for, in their order.
-func chosenBatches() ([]batch, error) {
-	switch *only {
-	case "long":
-		return longBatches()
-	case "race":
-		return planRace(), nil
-	case "":
-		long, err := longBatches()
-		if !hasRaceDetector() {
-			fmt.Println("The race detector is not used: it needs a C compiler (apt-get install gcc).")
-			return long, err
+		if output, err = os.ReadFile(*afterQuick); err != nil {
+			return nil, err
 		}
-		return append(long, planRace()...), err
+	}
+	quick := readQuickRun(string(output))
+	usual, rare := splitSeldom(pkgs)
+
+	switch {
+	case *only == "usual":
+		return planLong(usual, quick), nil
+	case *only == "seldom":
+		return planLong(rare, quick), nil
+	case *only == "race":
+		return planRace(), nil
+	case *only != "":
+		return nil, fmt.Errorf("-only takes usual, seldom or race, not %q", *only)
+	case hasRaceDetector():
+		return append(planLong(pkgs, quick), planRace()...), nil
 	default:
-		return nil, fmt.Errorf("-only takes long or race, not %q", *only)
+		fmt.Println("The race detector is not used: it needs a C compiler (apt-get install gcc).")
+		return planLong(pkgs, quick), nil
 	}
 }
 

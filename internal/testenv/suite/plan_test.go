@@ -50,6 +50,20 @@ func TestTheLongSuiteRunsWhatTheQuickOneHasLeft(t *testing.T) {
 	}
 }
 
+func TestEveryTestIsEitherUsualOrSeldom(t *testing.T) {
+	usual, rare := splitSeldom([]pkg{
+		{"adapter", []string{"TestViewer"}},
+		{"client/report", []string{"TestViewer", "TestScreen"}},
+		{"client/e2e/chaos", []string{"TestChaos"}},
+	})
+	got := fmt.Sprintln(usual, rare)
+	const want = "[{adapter [TestViewer]} {client/report [TestScreen]} {client/e2e/chaos []}] " +
+		"[{adapter []} {client/report [TestViewer]} {client/e2e/chaos [TestChaos]}]\n"
+	if got != want {
+		t.Errorf("got  %swant %s", got, want)
+	}
+}
+
 func TestSlowPackagesStartFirst(t *testing.T) {
 	tests := []string{"TestA"}
 	got := planLong([]pkg{{"adapter", tests}, {"client/nodes/runner", tests}}, nil)[0].packages
@@ -65,14 +79,31 @@ func TestBatchNamesItsTestsWhole(t *testing.T) {
 	}
 }
 
+// A batch has one pattern for all its packages, so a namesake would bring a seldom test back into every run.
+func TestSeldomTestsHaveNoNamesakes(t *testing.T) {
+	t.Chdir(testenv.ModuleRoot(t))
+	pkgs, err := listPackages()
+	if err != nil {
+		t.Fatal(err)
+	}
+	usual, _ := splitSeldom(pkgs)
+	for _, p := range usual {
+		for owner, tests := range seldom {
+			if at := slices.IndexFunc(tests, func(test string) bool { return slices.Contains(p.tests, test) }); at >= 0 {
+				t.Errorf("%s and %s both have a %s", owner, p.name, tests[at])
+			}
+		}
+	}
+}
+
 // A renamed test would otherwise lose the race detector without a word.
 func TestListedPackagesAndTestsExist(t *testing.T) {
-	for _, name := range slices.Concat(raced, sandboxed, timed, slowest, slices.Collect(maps.Keys(samples))) {
+	for _, name := range slices.Concat(raced, sandboxed, timed, slowest, slices.Collect(maps.Keys(samples)), slices.Collect(maps.Keys(seldom))) {
 		tests, err := testsIn(filepath.Join(testenv.ModuleRoot(t), name))
 		if tests == nil {
 			t.Errorf("%s has no tests (%v)", name, err)
 		}
-		for _, sample := range samples[name] {
+		for _, sample := range slices.Concat(samples[name], seldom[name]) {
 			if test, _, _ := strings.Cut(sample, "/"); !slices.Contains(tests, test) {
 				t.Errorf("%s has no %s", name, test)
 			}

@@ -107,12 +107,29 @@ func contestants() []contestant {
 	return all
 }
 
-func TestTableOfPoints(t *testing.T) {
+// The whole table takes minutes, so only a sample of its banks guards every change.
+func TestTableOfPointsSample(t *testing.T) { playTable(t, isInSample) }
+func TestTableOfPointsRest(t *testing.T) {
+	playTable(t, func(name string) bool { return !isInSample(name) })
+}
+
+func isInSample(name string) bool {
+	return slices.Contains([]string{
+		"waits-at-lock/all", "aborts-at-lock/bare", "kept-pauses-once/counts", "strict-waits/all",
+		"stale-leader/counts", "credits-twice/counts", "votes-no/bare",
+	}, name)
+}
+
+// playTable plays the chosen banks, and compares their rows with the table.
+func playTable(t *testing.T, isChosen func(name string) bool) {
 	testenv.Long(t)
 	banks := contestants()
 	rows, hasPlayed := make([]string, len(banks)), make([]bool, len(banks))
 	t.Run("banks", func(t *testing.T) {
 		for i, bank := range banks {
+			if !isChosen(bank.name) {
+				continue
+			}
 			t.Run(bank.name, func(t *testing.T) {
 				t.Parallel()
 				rows[i] = bank.play(t, "course") + bank.play(t, "partitions")
@@ -121,7 +138,7 @@ func TestTableOfPoints(t *testing.T) {
 		}
 	})
 
-	// If -run has selected some banks, the others keep their rows.
+	// The banks that have not played keep their rows.
 	const file = "points.golden"
 	for line := range strings.Lines(testenv.ReadFile(t, ".", file)) {
 		name, _, _ := strings.Cut(line, " ")

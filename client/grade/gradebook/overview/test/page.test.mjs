@@ -1,4 +1,4 @@
-// Run by TestPage, which writes the pages.
+// Run by TestClassPageInABrowser, which writes the pages.
 import assert from 'node:assert/strict';
 import {test} from 'node:test';
 import {accessible, browse, phone, wide} from '../../../../../internal/viewer/browser/browse.mjs';
