@@ -25,7 +25,7 @@ func TestOnlyAMarkDecidesTheEncoding(t *testing.T) {
 
 func TestFlawsHaveTheirPlaces(t *testing.T) {
 	got := textfile.Flaws("é\ufffd\né\ufffd\xe9\xe8\n\n\xc3")
-	if want := []textfile.Flaw{{2, 3, 0xe9}, {4, 1, 0xc3}}; !slices.Equal(got, want) {
+	if want := []textfile.Flaw{{Line: 2, Column: 3, Byte: 0xe9}, {Line: 4, Column: 1, Byte: 0xc3}}; !slices.Equal(got, want) {
 		t.Errorf("got %#v", got)
 	}
 }

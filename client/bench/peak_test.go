@@ -107,7 +107,7 @@ func TestNoisyBanks(t *testing.T) {
 func TestBudget(t *testing.T) {
 	short := usual
 	short.Budget = 2 * time.Second
-	if step, trials := run(t, short, saturating(0.6, 1e9)); len(trials) != 2 || step != (peak.Step{4096, true, peak.Time}) {
+	if step, trials := run(t, short, saturating(0.6, 1e9)); len(trials) != 2 || step != (peak.Step{Load: 4096, Done: true, Limit: peak.Time}) {
 		t.Errorf("a growing throughput: %+v after %+v", step, trials)
 	}
 	if step, trials := run(t, short, saturating(0.05, 100)); len(trials) != 3 || step.Limit != peak.Time {
@@ -120,7 +120,7 @@ func TestBudget(t *testing.T) {
 	}
 
 	short.Budget = 3 * time.Second
-	if step, _ := run(t, short, saturating(0.01, 300_000)); step != (peak.Step{4096, true, peak.None}) {
+	if step, _ := run(t, short, saturating(0.01, 300_000)); step != (peak.Step{Load: 4096, Done: true, Limit: peak.None}) {
 		t.Errorf("a peak between two trials: %+v", step)
 	}
 }

@@ -35,7 +35,7 @@ func overviewClass(n int) *overview.Class {
 		case 1, 2, 3:
 			s.Score, s.Notices, sets[1] = new(9.17), []string{"made executable: run.sh"}, overview.Set{Number: 2, Verdict: "fail", Cause: "money was lost", Note: s.Name}
 		}
-		s.Sections = []overview.Result{{s.Score, sets}}
+		s.Sections = []overview.Result{{Score: s.Score, Sets: sets}}
 		c.Submissions = append(c.Submissions, s)
 	}
 	return c

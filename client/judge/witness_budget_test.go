@@ -31,7 +31,7 @@ func contended(seed uint64, n int, items, amount int64, lost, reads, phases int)
 			}
 			if r.IntN(100) < reads {
 				p.Observations = append(p.Observations, witness.Observation{
-					Balances: []witness.Balance{{from, p.Start(0) + change[from]}}, AfterPhase: k - 1, UntilPhase: k,
+					Balances: []witness.Balance{{Item: from, Value: p.Start(0) + change[from]}}, AfterPhase: k - 1, UntilPhase: k,
 				})
 			}
 		}
@@ -40,7 +40,7 @@ func contended(seed uint64, n int, items, amount int64, lost, reads, phases int)
 	}
 	end := witness.Observation{AfterPhase: phases, UntilPhase: phases}
 	for item, by := range change {
-		end.Balances = append(end.Balances, witness.Balance{int64(item), p.Start(0) + by})
+		end.Balances = append(end.Balances, witness.Balance{Item: int64(item), Value: p.Start(0) + by})
 	}
 	p.Observations = append(p.Observations, end)
 	return p

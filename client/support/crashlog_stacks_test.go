@@ -34,8 +34,8 @@ var dumps = map[string]struct {
 		strings.Repeat("goroutine 7 gp=0x1 m=nil [sync.Mutex.Lock, 2 minutes]:\n"+goLock+goServer, 15) +
 		"goroutine 8 gp=0x1 m=nil [sync.Mutex.Lock]:\n" + goLock + "bank/paxos.(*Log[...]).lead(0x1)\n\tbank/paxos/log.go:140 +0x1\n" + goServer,
 		[]crashlog.Stack{
-			{1, "waiting for a lock", []string{"node.go:88 node.Status", "log.go:140 Log.lead"}},
-			{15, "waiting for a lock", []string{"node.go:88 node.Status"}},
+			{Count: 1, State: "waiting for a lock", Frames: []string{"node.go:88 node.Status", "log.go:140 Log.lead"}},
+			{Count: 15, State: "waiting for a lock", Frames: []string{"node.go:88 node.Status"}},
 		}},
 	"Java": {`"main" #3 [7] prio=5 os_prio=0 in Object.wait()  [0x1]
    java.lang.Thread.State: WAITING (on object monitor)
@@ -65,8 +65,8 @@ Java stack information for the threads listed above:
 "executor-1":
 	at bank.Node$Clients.lambda$read$0(Node.java:190)
 `, []crashlog.Stack{
-		{1, "deadlocked", []string{"Node.java:190 Node.Clients.read"}},
-		{1, "waiting for a lock", []string{"Node.java:250 Node.answer", "Node.java:120 Node.Control.status"}},
+		{Count: 1, State: "deadlocked", Frames: []string{"Node.java:190 Node.Clients.read"}},
+		{Count: 1, State: "waiting for a lock", Frames: []string{"Node.java:250 Node.answer", "Node.java:120 Node.Control.status"}},
 	}},
 	"Python": {`Fatal Python error: Aborted
 
@@ -84,11 +84,11 @@ Task (most recent call first):
   File "/b/node.py", line 103 in Node._lead
   File "/b/node.py", line 96 in Node.Submit
 `, []crashlog.Stack{
-		{1, "waiting for a lock", []string{"node.py:103 Node._lead", "node.py:96 Node.Submit"}},
-		{1, "waiting", []string{"node.py:30 vote"}},
+		{Count: 1, State: "waiting for a lock", Frames: []string{"node.py:103 Node._lead", "node.py:96 Node.Submit"}},
+		{Count: 1, State: "waiting", Frames: []string{"node.py:30 vote"}},
 	}},
 	"Node.js": {"KEYBOARD_INTERRUPT: Script execution was interrupted by `SIGINT`\n    at #lead (file:///b/node.js:9:18)\n    at listOnTimeout (node:internal/timers:685:17)\n",
-		[]crashlog.Stack{{1, "running", []string{"node.js:9 #lead"}}}},
+		[]crashlog.Stack{{Count: 1, State: "running", Frames: []string{"node.js:9 #lead"}}}},
 	"no dump": {"locked 7001\n\tat noon\n", nil},
 }
 
