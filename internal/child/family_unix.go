@@ -36,8 +36,8 @@ type Family struct {
 
 	mu    sync.Mutex
 	known map[identity]bool // members that were seen, and may have lost their parent since
-	// tmuxSessions has the answers of takesFromClients, by the value of TMUX.
-	tmuxSessions map[string]bool
+	// firstPanes has the answers of firstPane, by the value of TMUX.
+	firstPanes map[string]string
 }
 
 // NewFamily gives a command, which has no ExtraFiles, its marks and a session of its own. Call Started once it runs.

@@ -14,7 +14,8 @@ import (
 
 // One tmux server has all sessions of a user, and the first command that needs it starts it. If that command is a
 // member of a family, every later session descends from the family and inherits its variables. So the server is never a
-// member, and a session is one only if a member has opened it. The server ends by itself with its last session.
+// member, and a pane is one only if a member has opened a session with it.
+// The server ends by itself with its last session.
 
 // clientVariable is one of the few that a tmux session takes from the command which opens it, and not from the server.
 // Programs read only the number at its beginning, which names the window of a terminal.
@@ -57,33 +58,45 @@ func isInOtherPane(environment []string) bool {
 	})
 }
 
-// hasOpenedPane reports whether an environment comes from a session that a member has opened. REQUIRES: f.mu is held.
+// hasOpenedPane reports whether an environment comes from the pane with which a member has opened a session. Later
+// panes of that session inherit the mark too, whoever has opened them. REQUIRES: f.mu is held.
 func (f *Family) hasOpenedPane(environment []string) bool {
 	if !strings.Contains(valueIn(environment, clientVariable), f.mark) {
 		return false
 	}
 
 	session := valueIn(environment, "TMUX")
-	if _, asked := f.tmuxSessions[session]; !asked {
-		if f.tmuxSessions == nil {
-			f.tmuxSessions = map[string]bool{}
+	if _, asked := f.firstPanes[session]; !asked {
+		if f.firstPanes == nil {
+			f.firstPanes = map[string]string{}
 		}
-		f.tmuxSessions[session] = takesFromClients(session)
+		f.firstPanes[session] = firstPane(session)
 	}
-	return f.tmuxSessions[session]
+	first := f.firstPanes[session]
+	return first != "" && first == valueIn(environment, "TMUX_PANE")
 }
 
-// takesFromClients reports whether the session that a value of TMUX names has its own clientVariable. The option
-// update-environment can prevent that. The session then has the server's value, whoever has opened it.
-func takesFromClients(session string) bool {
+// isFirstPane is a filter of tmux for the pane with the first number in the window with the first number.
+const isFirstPane = "#{&&:#{==:#{window_index},#{base-index}},#{==:#{pane_index},#{pane-base-index}}}"
+
+// firstPane returns the ID of the first pane of the session that a value of TMUX names. It returns "" unless the
+// session has its own clientVariable. The option update-environment can prevent that, and the session then has the
+// server's value, whoever has opened it.
+func firstPane(session string) string {
 	parts := tmuxValue.FindStringSubmatch(session)
 	if parts == nil {
-		return false
+		return ""
 	}
+	socket, target := parts[1], "$"+parts[2]
 
 	ctx, cancel := context.WithTimeout(context.Background(), tmuxTimeout)
 	defer cancel()
-	return exec.CommandContext(ctx, "tmux", "-S", parts[1], "show-environment", "-t", "$"+parts[2], clientVariable).Run() == nil
+	if exec.CommandContext(ctx, "tmux", "-S", socket, "show-environment", "-t", target, clientVariable).Run() != nil {
+		return ""
+	}
+	list := exec.CommandContext(ctx, "tmux", "-S", socket, "list-panes", "-s", "-t", target, "-f", isFirstPane, "-F", "#{pane_id}")
+	pane, _ := list.Output() // without an answer, all panes stay
+	return strings.TrimSpace(string(pane))
 }
 
 // valueIn returns the value of a variable, or "".

@@ -20,10 +20,13 @@ func TestOnlyTheTmuxSessionsOfAFamilyEnd(t *testing.T) {
 	for name, c := range map[string]struct {
 		config      string
 		userIsFirst bool
+		joins       bool // somebody else opens a window in the node's session
 		want        []string
 	}{
 		"a member starts the server": {want: []string{"essay", "other-node"}},
 		"the user starts the server": {userIsFirst: true, want: []string{"essay", "other-node"}},
+		"a window is added":          {joins: true, want: []string{"essay", "node", "other-node"}},
+		"windows count from 1":       {config: "set -g base-index 1", want: []string{"essay", "other-node"}},
 		"nothing tells them apart":   {config: "set -g update-environment DISPLAY", want: []string{"essay", "files", "node", "other-node"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -62,6 +65,10 @@ func TestOnlyTheTmuxSessionsOfAFamilyEnd(t *testing.T) {
 			startNode(open("other-node"))
 			if !c.userIsFirst {
 				testenv.Run(t, dir, "sh", "-c", open("essay"))
+			}
+			if c.joins {
+				window := tmux + "new-window -d -t node: '" + tmux + "wait-for -S joined; exec sleep 60' && " + tmux + "wait-for joined"
+				testenv.Run(t, dir, "sh", "-c", window)
 			}
 			panes := testenv.Run(t, dir, "sh", "-c", tmux+"list-panes -a -F '#{session_name} #{pane_pid}'")
 
