@@ -60,7 +60,7 @@ func TestNoFileBesideATestSetIsPassedOver(t *testing.T) {
 		{beside: files{"course.yaml": bank}, options: plan.Options{Unattended: true}},
 		{beside: files{"course.txt": "Distributed Systems\n", "t2.course.yml": bank, "topology.yaml": ""}},
 
-		{beside: files{"t.yml": ""}, want: "t.yml"},
+		{beside: files{"t.yml": "clusters: []"}, want: "t.yml"},
 		{beside: files{"t.topology.yml": ""}, want: "t.topology.yml"},
 		{beside: files{"t.yml": "sections: []\n"}},
 		{beside: files{"t.yml": bank}, options: plan.Options{Course: "t.yml"}},

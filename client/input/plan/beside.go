@@ -26,6 +26,8 @@ type companion struct {
 	word, extensions string
 	// isMeant decides about a file whose name is only the word, such as "expected.csv". With nil, none is meant.
 	isMeant func(path string) bool
+	// key, unless "", is a word without which a file is something else, such as a program's own NAME.yml.
+	key string
 }
 
 const yamlExtensions = `ya?ml|ymal|json|txt`
@@ -35,7 +37,7 @@ var (
 		what: "expected file", flag: "--expected", suffix: ".expected.csv",
 		word:       `(?:ex[cp]{1,2}e[a-z]{0,2}t(?:ed|d|s|ations?)?|exp|answers)(?:[ ._-]?(?:results?|outputs?|values?))?`,
 		extensions: `csv|tsv|txt|xlsx?|ods`,
-		isMeant:    func(string) bool { return true },
+		isMeant:    func(path string) bool { return !isNote(path) },
 	}
 	courseKind = companion{
 		what: "course", flag: "--course", suffix: ".course.yaml",
@@ -44,6 +46,7 @@ var (
 	topologyKind = companion{
 		what: "topology", flag: "--topology", suffix: ".topology.yaml",
 		word: `(?:topo(?:logy)?|ya?ml)`, extensions: yamlExtensions, // NAME.yaml is a right name too
+		key: "clusters",
 	}
 )
 
@@ -112,7 +115,7 @@ func (c companion) passedOver(testSet, used string, others ...string) error {
 	}
 	paths := slices.DeleteFunc(c.meant(testSet, used != ""), func(path string) bool {
 		isRead := slices.ContainsFunc(append(others, used), func(read string) bool { return haveSameContent(path, read) })
-		return isRead || used != "" && isOfOtherTestSet(path, testSet) || isSuiteOrConsole(path)
+		return isRead || used != "" && isOfOtherTestSet(path, testSet) || isSuiteOrConsole(path) || c.lacksKey(path)
 	})
 	if len(paths) == 0 {
 		return nil
@@ -196,6 +199,24 @@ func haveSameContent(a, b string) bool {
 	dataA, errA := ReadFile(a, MaxExpected)
 	dataB, errB := ReadFile(b, MaxExpected)
 	return errA == nil && errB == nil && bytes.Equal(dataA, dataB)
+}
+
+// lacksKey reports whether a file has only the name of this kind. One that says so in its name is always meant.
+func (c companion) lacksKey(path string) bool {
+	if c.key == "" || strings.Contains(strings.ToLower(filepath.Base(path)), "topo") {
+		return false
+	}
+	data, err := ReadFile(path, MaxExpected)
+	return err == nil && !bytes.Contains(data, []byte(c.key))
+}
+
+// isNote reports whether a file is a text that has no expected rows.
+func isNote(path string) bool {
+	if !strings.EqualFold(filepath.Ext(path), ".txt") {
+		return false
+	}
+	data, err := ReadFile(path, MaxExpected)
+	return err == nil && !isExpectedFile(data)
 }
 
 func isCourse(path string) bool {
