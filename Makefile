@@ -88,8 +88,10 @@ AT_ONCE = $(if $(SMALL_MACHINE),-p 4 -parallel 4)
 ONE_THREAD = $(if $(SMALL_MACHINE),GOMAXPROCS=1)
 
 # Whole programs, examples and tools have mostly long tests. Linking those only to skip them would take time.
-ONLY_LONG = client/e2e|examples|site|internal/gen|server/sim/cmd
-QUICK = $$($(GO) list -e -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./... | grep -vE '^paxbank/($(ONLY_LONG))/')
+ONLY_LONG = (client/e2e|examples|site|internal/gen|server/sim/cmd)/
+# The program of client/judge tests these. Their few tests of unexported names would compile each a second time.
+ONLY_LONG := $(ONLY_LONG)|client/judge/(diagnosis|statement|expect|onnodes|onconsole)$$
+QUICK = $$($(GO) list -e -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./... | grep -vE '^paxbank/($(ONLY_LONG))')
 
 test:
 	@{ $(ONE_THREAD) $(GO) test $(GO_TEST_FLAGS) $(AT_ONCE) $(TESTFLAGS) $(QUICK); echo "go test ended with $$?"; } | bash internal/testenv/summary.sh
