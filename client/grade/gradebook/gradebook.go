@@ -215,7 +215,7 @@ func firstDoubt(r *score.SectionResult) string {
 		return ""
 	}
 	run := &r.Runs[r.Sets[at].Run]
-	if r.Sets[at].Reason == score.FieldMissing {
+	if reason := r.Sets[at].Reason; reason == score.FieldMissing || reason == score.LeaderStopNotShown {
 		return r.Sets[at].Note
 	}
 	if set := run.Set(r.Sets[at].Set); set != nil {

@@ -299,6 +299,8 @@ type SetRun struct {
 	NotJudged []gap.Gap `json:"not_judged,omitempty"`
 	// NeedsLeaderStop: NotJudged has an LF that nothing shows, and that holds the points. Releases up to 0.15.0 gave them.
 	NeedsLeaderStop bool `json:"needs_leader_stop,omitempty"`
+	// Elections are those that a console has shown.
+	Elections *result.Elections `json:"elections,omitempty"`
 	// Earlier are the attempts that do not count, within this attempt of the run.
 	Earlier []record.Attempt `json:"earlier_tries,omitempty"`
 	// Checks, failed ones first. Their number is limited; see maxChecks.

@@ -5,7 +5,6 @@ const (
 	describeAgain     = "Read its report. Then " + supplyDescription + ", or set a score in `overrides`."
 	decideByHand      = "Its report has the balances. Decide these sets from them, and set its score in `overrides`."
 	gradeAgain        = "Read its report. Then grade it with --again on an idle machine, or set a score in `overrides`."
-	acceptLeaderStops = "To accept an `LF` that nothing shows, write `unjudged_leader_stops: pass` in the suite."
 	raiseTimeLimit    = "Raise the section's `limit` or the suite's `limits.submission`, and grade again. " +
 		"If it only waits, " + supplyDescription + "."
 )
@@ -45,7 +44,8 @@ var Reasons = []Meaning{
 		Reason: LeaderStopNotShown, Party: OfProgram, Effect: LostOnNodes,
 		Cause: "it does not show that `LF` stopped its leader",
 		Next: "Read its code. If it has elections, " + supplyDescription + ", so that its views are read. To count these sets " +
-			"as lost, add `all-leader-stop-not-shown: {score: certain, reason: WHY}` to `overrides`. " + acceptLeaderStops,
+			"as lost, add `all-leader-stop-not-shown: {score: certain, reason: WHY}` to `overrides`. " +
+			"To accept an `LF` that nothing shows, write `unjudged_leader_stops: pass` in the suite.",
 	},
 	{
 		Reason: NotStarted, Party: OfDescription, Effect: LostOnNodes, Remedy: Describe,
@@ -131,10 +131,10 @@ var Reasons = []Meaning{
 	// Points rest on something that was not judged.
 	{
 		Reason: FieldMissing, Party: OfDescription, Effect: WaitsIfEarned, Remedy: Describe,
-		Cause: "its description lacks a field that its sets need",
+		Cause: "its description lacks a field",
 		Next: "Its note names the field. To have these sets judged, " + supplyDescription + ", and check that the result " +
 			"has that field. To count them as lost, add `all-field-missing: {score: certain, reason: WHY}` to `overrides`. " +
-			"If reads do not count, write `unjudged_reads: pass` in the suite. " + acceptLeaderStops,
+			"If the field is `read` or `view`, the suite can do without it: write `unjudged_reads: pass` or `unjudged_leader_stops: pass`.",
 	},
 	{
 		Reason: NoMajority, Party: OfProgram, Effect: WaitsIfEarned, OwnLine: true,

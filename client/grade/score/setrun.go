@@ -14,7 +14,7 @@ import (
 func SetRunOf(set *record.Set, v *result.SetVerdict) *SetRun {
 	r := &SetRun{
 		Set: v.Set, Verdict: v.Verdict, Score: v.Score, Max: v.MaxScore, Checks: checks(set, v), NotJudged: v.NotJudged,
-		Reached: set.Reached(), Midflight: set.Set.Midflight(), Executed: v.Executed, Idle: v.Idle,
+		Reached: set.Reached(), Midflight: set.Set.Midflight(), Executed: v.Executed, Idle: v.Idle, Elections: v.Elections,
 	}
 	if set.Console != nil {
 		r.addConsole(set.Console)

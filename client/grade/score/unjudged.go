@@ -27,6 +27,9 @@ func (s *Rules) withoutUnjudgedPoints(r *SectionResult, score SetScore, set *Set
 	case s.needsLeaderStop(set):
 		score.Reason, score.Share = LeaderStopNotShown, 0
 		why = "no new view shows that `LF` stopped a leader"
+	case !s.PassesUnjudgedLeaderStops && r.electsAsWithoutFaults(set):
+		score.Reason, score.Share = LeaderStopNotShown, 0
+		why = "it prints as many views without any fault"
 	case weight.Speed > 0:
 		score.Reason = SpeedRows
 		score.Share *= 1 - weight.Speed/weight.Max
@@ -61,6 +64,24 @@ func (s *Rules) missingField(r *SectionResult, set *SetRun, weight Weight) strin
 // needsLeaderStop reports whether the points of a set wait, because a bank that ignores LF would print the same.
 func (s *Rules) needsLeaderStop(set *SetRun) bool {
 	return set.hasGap(gap.LeaderStop) && !s.PassesUnjudgedLeaderStops
+}
+
+// electsAsWithoutFaults reports whether a set's views would show its LFs only if the bank elected fewer leaders at its
+// start than in every set without faults.
+func (r *SectionResult) electsAsWithoutFaults(set *SetRun) bool {
+	if set.Elections == nil || set.Elections.WithoutFaults {
+		return false
+	}
+
+	var atStart []int
+	for _, run := range r.Runs {
+		for _, other := range run.Sets {
+			if other.Elections != nil && other.Elections.WithoutFaults {
+				atStart = append(atStart, other.Elections.Spare)
+			}
+		}
+	}
+	return atStart != nil && set.Elections.Spare < slices.Min(atStart)
 }
 
 func (set *SetRun) hasGap(kind gap.Kind) bool {

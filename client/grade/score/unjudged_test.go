@@ -159,6 +159,32 @@ func TestLeaderStopsThatNothingShows(t *testing.T) {
 	}
 }
 
+func TestViewsOfTheStartShowNoLeaderStop(t *testing.T) {
+	for name, c := range map[string]struct {
+		atStart []int // in the sets without faults
+		spare   int
+		want    Reason
+	}{
+		"no view at the start":      {[]int{0, 0}, 0, ""},
+		"one more than there":       {[]int{1, 1}, 1, ""},
+		"a second election, once":   {[]int{2, 1}, 1, ""},
+		"only the one of the start": {[]int{1, 1}, 0, LeaderStopNotShown},
+		"always two":                {[]int{2, 2}, 1, LeaderStopNotShown},
+	} {
+		rules := Rules{Points: 9, Passes: PassesAll}
+		var run SectionRun
+		for i, spare := range append([]int{c.spare}, c.atStart...) {
+			elections := &result.Elections{Spare: spare, WithoutFaults: i > 0}
+			run.Sets = append(run.Sets, SetRun{Set: i + 1, Verdict: result.Pass, Score: 1, Max: 1, Elections: elections})
+			rules.Sets = append(rules.Sets, Weight{Number: i + 1, Max: 1})
+		}
+		r := SectionResult{Status: Graded, Console: "start: x", NeedsReads: true, Runs: []SectionRun{run}}
+		if rules.Apply(&r); r.Reason() != c.want || (r.Score == nil) != (c.want != "") {
+			t.Errorf("%s: score %q, reason %q", name, Text(r.Score), r.Reason())
+		}
+	}
+}
+
 func TestSyntaxErrorFailsAConsoleThatNeverWorked(t *testing.T) {
 	for worked, want := range map[bool]string{false: "0", true: ""} {
 		set := SetRun{Set: 1, Verdict: result.Unknown, Max: 1, DescriptionWorks: worked}

@@ -33,7 +33,7 @@ func (j *Judgement) Report() result.SetVerdict {
 		verdict.Caveats = console.Caveats()
 	}
 	if j.Console != nil {
-		verdict.Conduct = j.Console.Conduct()
+		verdict.Conduct, verdict.Elections = j.Console.Conduct(), j.Console.Elections()
 		verdict.Executed, verdict.Idle = j.Console.Activity()
 	}
 	return verdict

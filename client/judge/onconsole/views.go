@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"paxbank/client/input/faults"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/support/lists"
 	"paxbank/internal/topology"
@@ -40,13 +42,57 @@ func countStopsWithoutView(ev *Evidence, stops []int) (count int) {
 	return count
 }
 
-// countReelections returns the number of a cluster's new views, not counting an election at the set's start.
+// countReelections returns how often a cluster's new views replace its leader, not counting an election at the set's start.
 func countReelections(ev *Evidence, cluster int) int {
-	views := newViewsOf(ev, cluster)
+	views := changesOfLeader(ev, cluster)
 	if beginsWithFirstElection(ev, cluster, views) {
 		return len(views) - 1
 	}
 	return len(views)
+}
+
+// changesOfLeader returns a cluster's new views without those in which a leader follows itself. A bank prints such views
+// when it repeats an election, whether or not it has stopped anybody.
+func changesOfLeader(ev *Evidence, cluster int) (changes []record.View) {
+	leader := ""
+	if earlier := leadersOfEarlierSets(ev, cluster); len(earlier) == 1 && ev.Set.Set.StartsLive(earlier[0]) {
+		leader = earlier[0]
+	}
+	for _, view := range newViewsOf(ev, cluster) {
+		if view.Leader == "" || view.Leader != leader {
+			changes = append(changes, view)
+		}
+		leader = view.Leader
+	}
+	return changes
+}
+
+// Elections returns how many leaders a new bank has elected without a reason. It returns nil if the set says nothing of
+// that: it has other faults than LF, or its LFs show by more than views.
+func (ev *Evidence) Elections() *result.Elections {
+	if !ev.isNewBank() || ev.Set.NoViews {
+		return nil
+	}
+
+	allStartLive := lists.All(topology.IDs(ev.Set.Topology.Nodes()), ev.Set.Set.StartsLive)
+	if allStartLive && !faults.Disturbs.In(&ev.Set.Set) {
+		return &result.Elections{Spare: mostSpareElections(ev, nil), WithoutFaults: true}
+	}
+
+	stops := leaderStopsThatMatter(ev)
+	if len(stops) == 0 || countStopsWithoutEffect(ev, stops) == 0 {
+		return nil
+	}
+	return &result.Elections{Spare: mostSpareElections(ev, stops)}
+}
+
+// mostSpareElections returns the most elections that a cluster has had besides one for each of the LFs at some positions.
+func mostSpareElections(ev *Evidence, stops []int) (most int) {
+	for cluster := range ev.Set.Topology.Clusters {
+		concerns := func(position int) bool { return ev.Commands[position].Concerns(ev.Index.ClusterID(cluster)) }
+		most = max(most, len(changesOfLeader(ev, cluster))-lists.Count(stops, concerns))
+	}
+	return most
 }
 
 // newViewsOf returns the views that a cluster has printed for the first time in this set. A view that names no cluster

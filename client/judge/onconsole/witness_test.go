@@ -162,6 +162,7 @@ func TestAViewShowsAnLFOfItsOwnCluster(t *testing.T) {
 		notShown int
 	}{
 		"one in each":               {[]record.View{first, second}, 11, 0},
+		"a leader follows itself":   {[]record.View{{Cluster: "c1", Ballot: "1", Leader: "n1"}, {Cluster: "c1", Ballot: "2", Leader: "n1"}, second}, 11, 1},
 		"two in one":                {[]record.View{first, again}, 11, 1},
 		"they name no cluster":      {[]record.View{{Ballot: "1"}, {Ballot: "2"}, {Ballot: "3"}}, 11, 0},
 		"none":                      {nil, 11, 2},
@@ -172,6 +173,22 @@ func TestAViewShowsAnLFOfItsOwnCluster(t *testing.T) {
 		ev, _ := Check(set)
 		if got := countStopsWithoutTrace(ev, leaderStopsThatMatter(ev)); got != c.notShown {
 			t.Errorf("%s: %d are not shown, want %d", name, got, c.notShown)
+		}
+	}
+}
+
+func TestElectionsThatNoFaultExplains(t *testing.T) {
+	views := []record.View{{Cluster: "c1", Ballot: "1", Leader: "n2"}, {Cluster: "c1", Ballot: "2", Leader: "n1"}}
+	for commands, want := range map[string]*result.Elections{
+		"":           {Spare: 2, WithoutFaults: true},
+		",LF(c1),\n": {Spare: 1},
+		",F(n3),\n":  nil,
+	} {
+		set := consoleSet(t, "1,\"(1, 2, 1)\",\n"+commands, map[int64]int64{1: 9, 2: 11})
+		set.Views, set.Semantics = views, setting.Lenient
+		ev, _ := Check(set)
+		if got := ev.Elections(); !reflect.DeepEqual(got, want) {
+			t.Errorf("%q: %+v, want %+v", commands, got, want)
 		}
 	}
 }

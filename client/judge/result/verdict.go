@@ -98,6 +98,8 @@ type SetVerdict struct {
 	Caveats []string `json:",omitempty"`
 	// Conduct is what a console has shown up to the end of this set, or nil.
 	Conduct *record.Conduct `json:"-"`
+	// Elections are those that a console has shown in this set, or nil.
+	Elections *Elections `json:"-"`
 	// DelayExplains is true if a right bank that gets too little processor time can fail all the checks that have
 	// failed. It is not stored: judge the record again to get it.
 	DelayExplains bool `json:"-"`
@@ -178,4 +180,13 @@ func sortRank(v Verdict) int {
 		return 1
 	}
 	return 2
+}
+
+// Elections tell whether the views of a console show an LF. A bank may elect any node at its start, and several one after
+// the other. So a view stands for an LF only if the set has more than those without faults.
+type Elections struct {
+	// Spare is the number of leaders that a cluster has elected, less one for each LF.
+	Spare int `json:"spare"`
+	// WithoutFaults: all nodes were live throughout. Otherwise the set has an LF that only a view can show.
+	WithoutFaults bool `json:"without_faults,omitempty"`
 }
