@@ -11,6 +11,7 @@ import (
 	"paxbank/client/grade/suite"
 	"paxbank/client/record"
 	"paxbank/client/support/escape"
+	"paxbank/client/support/textfmt"
 )
 
 // attempt is the result of a section while a grading works on it. It reaches the grade only through gradeFile.offer.
@@ -93,11 +94,20 @@ func (a *attempt) withhold(o score.Outcome) bool {
 	case score.Void:
 		r.Status, r.Note = score.Broken, disruption.String()
 	case score.Retry, score.NeedsLook:
-		r.Status, r.Note, r.Review = score.Open, disruption.String(), &disruption.Review
+		r.Status, r.Note, r.Review = score.Open, withSymptom(disruption, o.Disruptions), &disruption.Review
 	default:
 		return false
 	}
 	return true
+}
+
+// withSymptom describes a disruption together with the failure that it has caused, such as an import of a missing module.
+func withSymptom(cause score.Disruption, all []score.Disruption) string {
+	at := slices.IndexFunc(all, func(d score.Disruption) bool { return d.Kind == score.Obstacle && d.Reason == cause.Reason && d != cause })
+	if at < 0 {
+		return cause.String()
+	}
+	return textfmt.Remarks(cause.String(), all[at].Detail)
 }
 
 func breakdown(err error) score.Disruption {

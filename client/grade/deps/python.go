@@ -35,6 +35,12 @@ const pipInstall = `python3 -c 'import site; exit(not site.ENABLE_USER_SITE)' &&
 	set -- --upgrade --target ` + privateDir + "/" + targetSite + ` "$@"
 ` + breakPackages + ` exec python3 -m pip install --prefer-binary --no-warn-script-location "$@"`
 
+// pipDryRun succeeds if python3 has some requirements. A virtual environment may have no pip, and then that of its
+// installation looks into it. --isolated: a setting may name a folder from which pip would install them.
+const pipDryRun = `set -- --isolated install --dry-run --no-index --break-system-packages "$@"
+python3 -c 'import pip' 2>/dev/null && exec python3 -m pip "$@"
+exec "$(python3 -c 'import sys; print(sys._base_executable)')" -m pip --python "$(command -v python3)" "$@"`
+
 // maxPipTries is enough to find three bad lines among a hundred.
 const maxPipTries = 40
 
@@ -131,8 +137,7 @@ func (s *Supplier) lacksPython(ctx context.Context) string {
 
 // hasPython asks pip, which knows versions and markers, whether requirements are met as things are.
 func (s *Supplier) hasPython(ctx context.Context, requirements []string) bool {
-	// --isolated: a setting may name a folder from which pip would install them.
-	step := s.step(append([]string{"python3", "-m", "pip", "--isolated", "install", "--dry-run", "--no-index", "--break-system-packages"}, requirements...))
+	step := s.step(append([]string{"sh", "-c", pipDryRun, "pip"}, requirements...))
 	o, err := s.inCopy(ctx, step, s.installEnv)
 	return err == nil && o.Cause == sandbox.Succeeded
 }
