@@ -1,6 +1,7 @@
 package gradebook
 
 import (
+	"strings"
 	"testing"
 
 	"paxbank/client/grade/score"
@@ -34,6 +35,10 @@ func TestAnOutdatedScoreEndsWithTwo(t *testing.T) {
 			class.Suite = &suite.Suite{}
 			if got := class.ExitCode(); got != c.want {
 				t.Errorf("%s, %s: exit code %d, want %d", name, how, got, c.want)
+			}
+			isUnseen := how == "another is named" && c.want == result.ExitUnknown
+			if said := strings.Join(class.limits(), ""); strings.Contains(said, "are outdated") != isUnseen {
+				t.Errorf("%s, %s: below the table stands %q", name, how, said)
 			}
 		}
 	}

@@ -23,8 +23,10 @@ func fitsLineForAll(g *score.Grade) bool { return hasCertainPoints(g) && !g.Need
 func (c *Class) limits() []string {
 	waits := func(g *score.Grade) bool { return hasCertainPoints(g) && g.NeedsOwnLine() }
 	wouldWait := func(g *score.Grade) bool { return g.WouldWait() != "" }
+	isOutdatedUnseen := func(g *score.Grade) bool { return isOutdated(g) && !slices.Contains(c.shown(), g) }
 	return slices.Concat(
 		suite.WrongRows(c.Suite),
+		c.naming(isOutdatedUnseen, "These scores are outdated, so the upload leaves them out. Name them to grade them again: %s"),
 		c.naming(waits, "You must score these by hand, or by their reason. The override `all-waiting` skips them: %s"),
 		c.naming((*score.Grade).LostToLimit, "Warning: all-waiting has counted as lost what paxbank cannot judge. "+
 			"These scores stay, and are probably too low. Read the reports, and set each score in the overrides: %s"),
