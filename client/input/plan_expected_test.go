@@ -13,7 +13,7 @@ func TestAMisnamedExpectedFileIsNamed(t *testing.T) {
 	for name, meant := range map[string]bool{
 		"t_expected.csv": true, "t-expected.csv": true, "t.Expected.csv": true, "t.expected.csv.csv": true, "t.csv.expected": true,
 		"t expected results.xlsx": true, "t.expeted.csv": true, "t.expected (1).csv": true, "expected_t.csv": true, "expected.csv": true,
-		"t2.expected.csv": false, "t-2_expected.csv": false, "t.expected.old.csv": false, "t-export.csv": false, "expected.go": false,
+		"t.exepcted.csv": true, "t.expetced.csv": true, "t2.expected.csv": false, "t-2_expected.csv": false, "t.expected.old.csv": false, "t-export.csv": false, "expected.go": false,
 	} {
 		dir := t.TempDir()
 		testenv.WriteFiles(t, dir, map[string]string{"t.csv": "1,(1)\n", name: "1,balance,1,10\n"})
@@ -60,6 +60,10 @@ func TestNoFileBesideATestSetIsPassedOver(t *testing.T) {
 		{beside: files{"course.yaml": bank}, options: plan.Options{Unattended: true}},
 		{beside: files{"course.txt": "Distributed Systems\n", "t2.course.yml": bank, "topology.yaml": ""}},
 
+		{beside: files{"t-expected.csv": "1,\"(1, 2, 3)\"\n"}},
+		{beside: files{"t-expected.csv": "item,balance\n1,7\n"}, want: "t-expected.csv"},
+
+		{beside: files{"topology.yaml": "clusters: [{id: c1, items: 1-9, nodes: [{id: n1}]}]"}, want: "topology.yaml"},
 		{beside: files{"t.yml": "clusters: []"}, want: "t.yml"},
 		{beside: files{"t.topology.yml": ""}, want: "t.topology.yml"},
 		{beside: files{"t.yml": "sections: []\n"}},

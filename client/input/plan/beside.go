@@ -12,7 +12,9 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/input/testset"
 	"paxbank/client/support/escape"
+	"paxbank/internal/topology"
 )
 
 // Some files belong to a test set by their name. People, browsers and editors get such names slightly wrong, and the
@@ -35,7 +37,7 @@ const yamlExtensions = `ya?ml|ymal|json|txt`
 var (
 	expectedKind = companion{
 		what: "expected file", flag: "--expected", suffix: ".expected.csv",
-		word:       `(?:ex[cp]{1,2}e[a-z]{0,2}t(?:ed|d|s|ations?)?|exp|answers)(?:[ ._-]?(?:results?|outputs?|values?))?`,
+		word:       `(?:(?:ex[cp]{1,2}e[a-z]{0,2}t|e[xpect]{4,7})(?:ed|d|s|ations?)?|exp|answers)(?:[ ._-]?(?:results?|outputs?|values?))?`,
 		extensions: `csv|tsv|txt|xlsx?|ods`,
 		isMeant:    func(path string) bool { return !isNote(path) },
 	}
@@ -85,24 +87,29 @@ func (c companion) namesOfOriginal(stem string) *regexp.Regexp {
 func (s *Options) bankPassedOver(p *Plan, c *choices) error {
 	read := append(slices.Collect(maps.Values(p.topologyOfSet)), p.Course, c.said.Topology)
 
+	// A suite may have one course.yaml for only some of its sections.
+	hasOnlyDefaults := p.Course == "" && !c.namesBank() && s.Bank.Empty() && !s.Unattended
+
 	var ofCourse, ofTopology error
 	if s.Course == "" {
 		kind, own := courseKind, ""
 		if p.Course != s.Default {
 			own = p.Course
 		}
-		// A suite may have one course.yaml for only some of its sections.
-		if hasOnlyDefaults := p.Course == "" && !c.namesBank() && s.Bank.Empty(); hasOnlyDefaults && !s.Unattended {
+		if hasOnlyDefaults {
 			kind.isMeant = isCourse
 		}
 		ofCourse = kind.passedOver(p.Path, own, read...)
 	}
 	if !p.topologyAsked && s.Bank.Empty() {
-		own := c.said.Topology
+		kind, own := topologyKind, c.said.Topology
 		if c.namesBank() {
 			own = cmp.Or(own, p.Course)
 		}
-		ofTopology = topologyKind.passedOver(p.Path, own, read...)
+		if hasOnlyDefaults {
+			kind.isMeant = isTopology
+		}
+		ofTopology = kind.passedOver(p.Path, own, read...)
 	}
 	return errors.Join(ofCourse, ofTopology)
 }
@@ -115,7 +122,7 @@ func (c companion) passedOver(testSet, used string, others ...string) error {
 	}
 	paths := slices.DeleteFunc(c.meant(testSet, used != ""), func(path string) bool {
 		isRead := slices.ContainsFunc(append(others, used), func(read string) bool { return haveSameContent(path, read) })
-		return isRead || used != "" && isOfOtherTestSet(path, testSet) || isSuiteOrConsole(path) || c.lacksKey(path)
+		return isRead || used != "" && isOfOtherTestSet(path, testSet) || isSuiteOrConsole(path) || isTestSet(path) || c.lacksKey(path)
 	})
 	if len(paths) == 0 {
 		return nil
@@ -217,6 +224,25 @@ func isNote(path string) bool {
 	}
 	data, err := ReadFile(path, MaxExpected)
 	return err == nil && !isExpectedFile(data)
+}
+
+// isTestSet reports whether a table has sets with commands, and no expected rows.
+func isTestSet(path string) bool {
+	data, err := ReadFile(path, MaxExpected)
+	if err != nil || isExpectedFile(data) {
+		return false
+	}
+	file, err := testset.Parse(path, data)
+	return err == nil && len(file.Sets) > 0
+}
+
+func isTopology(path string) bool {
+	data, err := ReadFile(path, MaxExpected)
+	if err != nil {
+		return false
+	}
+	_, err = topology.ParseYAML(path, data)
+	return err == nil
 }
 
 func isCourse(path string) bool {
