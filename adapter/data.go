@@ -63,7 +63,7 @@ func (a *adapter) prepareNodeDir(again bool) (dir string, isOwn bool, err error)
 	case again && exists(dir):
 		return dir, os.Remove(filepath.Join(dir, markFile)) == nil, nil
 	case exists(dir):
-		fmt.Fprintf(os.Stderr, "%s%s lacks the adapter's mark, so it stays, and the node uses %s\n", Prefix, dir, a.spareDir())
+		fmt.Fprintf(os.Stderr, "%s%s was not made by this adapter, so the node uses %s. If you do not need the first, delete it\n", Prefix, dir, a.spareDir())
 		dir = a.spareDir()
 	}
 	return dir, true, os.Mkdir(dir, 0o700)

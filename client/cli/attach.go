@@ -98,7 +98,7 @@ func checkUnused(ctx context.Context, id string, state *pb.StatusReply, header m
 		if isNew || saysUnused {
 			return nil
 		}
-		return usage(unseen, id, "it has restarted with the data of an earlier bank")
+		return usage(unseen, id, "it has restarted, and may have balances on its disk")
 	}
 
 	switch changed, err := hasChangedBalances(ctx, node); {

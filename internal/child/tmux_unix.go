@@ -59,7 +59,7 @@ func isInOtherPane(environment []string) bool {
 }
 
 // hasOpenedPane reports whether an environment comes from the pane with which a member has opened a session. Later
-// panes of that session inherit the mark too, whoever has opened them. REQUIRES: f.mu is held.
+// panes of that session inherit the mark too, even those that a user opens. REQUIRES: f.mu is held.
 func (f *Family) hasOpenedPane(environment []string) bool {
 	if !strings.Contains(valueIn(environment, clientVariable), f.mark) {
 		return false
@@ -81,7 +81,7 @@ const isFirstPane = "#{&&:#{==:#{window_index},#{base-index}},#{==:#{pane_index}
 
 // firstPane returns the ID of the first pane of the session that a value of TMUX names. It returns "" unless the
 // session has its own clientVariable. The option update-environment can prevent that, and the session then has the
-// server's value, whoever has opened it.
+// server's value, no matter who opens it.
 func firstPane(session string) string {
 	parts := tmuxValue.FindStringSubmatch(session)
 	if parts == nil {
