@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"paxbank/client/support/textfmt"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -37,5 +38,5 @@ func whyAbsent(status *pb.StatusReply, epoch uint64, reportsLive bool) string {
 	case status.GetEpoch() != epoch:
 		return "it has the state of another run"
 	}
-	return when(reportsLive && !status.GetLive(), "it is disconnected")
+	return textfmt.If(reportsLive && !status.GetLive(), "it is disconnected")
 }

@@ -78,9 +78,6 @@ func (b *bank) close() {
 	for _, p := range b.nodes {
 		p.close()
 	}
-	if b.proxy != nil {
-		b.proxy.Close() // an error has no consequence now
-	}
 }
 
 // peer returns a node of the bank.

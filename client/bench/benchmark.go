@@ -150,7 +150,7 @@ func (s *setup) measureFullLoad(ctx context.Context, c *Command, l load, title s
 	m = s.newMeasurement(l)
 	m.nemesis.events = s.plan.events
 	if c.Fault == faultKill {
-		m.nemesis.killer, m.nemesis.beforeKill = s.killer(), m.others.Keep
+		m.nemesis.kills, m.nemesis.beforeKill = s, m.others.Keep
 	}
 	if c.Profile != "" {
 		if m.profiler, err = newProfiler(c.Profile, l.duration, s.logs(), s.bank.nodes); err != nil {

@@ -121,7 +121,7 @@ func limitStored(text string, baselines, results []*Result) error {
 }
 
 func tooFewRuns(before, now int) error {
-	which := cmp.Or(when(now >= minRepetitions, "the earlier benchmark"), when(before >= minRepetitions, "this benchmark"), "both")
+	which := cmp.Or(textfmt.If(now >= minRepetitions, "the earlier benchmark"), textfmt.If(before >= minRepetitions, "this benchmark"), "both")
 	return fmt.Errorf("too few runs to tell a change from noise (before %d, now %d): measure %s with --repeat %d",
 		before, now, which, minRepetitions)
 }

@@ -11,6 +11,8 @@ import (
 	"runtime/pprof"
 
 	"paxbank/client/nodes/launch"
+	"paxbank/client/nodes/running"
+	"paxbank/client/record/events"
 	"paxbank/client/support/userfile"
 	"paxbank/internal/auth"
 	"paxbank/internal/topology"
@@ -75,6 +77,10 @@ type Env struct {
 	// Processes is called with the started processes, and with nil when they have ended. It
 	// may be nil.
 	Processes func(*launch.Processes)
+	// Facts gets the crash of a node. It may be nil.
+	Facts events.Sink
+	// Machine is where the nodes run; nil is this one.
+	Machine running.Host
 
 	watch *launch.Watch // set by Run
 }
@@ -100,10 +106,8 @@ func (c *Command) Run(ctx context.Context, env Env) (exitCode int, err error) {
 		env.Progress = func(string) {}
 	}
 	env.Stderr = cmp.Or(env.Stderr, io.Discard)
-	if env.Processes == nil {
-		env.Processes = func(*launch.Processes) {}
-	}
-	env.watch = &launch.Watch{Dir: env.Dir, EndsOnCrash: !c.Serve} // with --serve, the user may end nodes
+	env.Machine = cmp.Or[running.Host](env.Machine, running.Local{})
+	env.watch = &launch.Watch{Dir: env.Dir, Probe: env.Machine.Probe, EndsOnCrash: !c.Serve} // with --serve, the user may end nodes
 	ctx, stopWatching := env.watch.Start(ctx)
 	defer stopWatching()
 

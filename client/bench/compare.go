@@ -167,7 +167,7 @@ func (c change) isMeasured() bool {
 
 // beyondNoise returns the cell of that column.
 func (c change) beyondNoise() string {
-	return cmp.Or(when(!c.isMeasured(), notKnown), when(c.significant, "yes"), "no")
+	return cmp.Or(textfmt.If(!c.isMeasured(), "%s", notKnown), textfmt.If(c.significant, "yes"), "no")
 }
 
 // text returns the change in percent.
@@ -178,14 +178,14 @@ func (c change) text(decimals int) string {
 	case c.beforeOpen && c.nowOpen:
 		return notKnown
 	}
-	return when(c.nowOpen, "at least ") + when(c.beforeOpen, "at most ") + fmt.Sprintf("%+.*f %%", decimals, c.percent())
+	return textfmt.If(c.nowOpen, "at least ") + textfmt.If(c.beforeOpen, "at most ") + fmt.Sprintf("%+.*f %%", decimals, c.percent())
 }
 
 // row compares the medians of a figure.
 func (c *comparison) row(q quantity) []string {
 	v := c.changeOf(q)
 	return []string{
-		q.title, when(v.beforeOpen, "at least ") + q.show(v.before.Median), when(v.nowOpen, "at least ") + q.show(v.now.Median),
+		q.title, textfmt.If(v.beforeOpen, "at least ") + q.show(v.before.Median), textfmt.If(v.nowOpen, "at least ") + q.show(v.now.Median),
 		v.text(1), v.beyondNoise(),
 	}
 }
@@ -199,7 +199,7 @@ func (r *Result) isLowerBound(q quantity) bool {
 func (c *comparison) loadRemark() remark {
 	before, now, earlier := c.before.fullLoad(), c.now.fullLoad(), &c.before.Settings
 	flags := fmt.Sprintf("--clients %d --inflight %d", earlier.Clients, earlier.Inflight)
-	flags = cmp.Or(when(earlier.TargetPerS > 0, "--rate "+textfmt.Exact(earlier.TargetPerS)), flags)
+	flags = cmp.Or(textfmt.If(earlier.TargetPerS > 0, "%s", "--rate "+textfmt.Exact(earlier.TargetPerS)), flags)
 	return remarkIf(!before.comparable(now),
 		fmt.Sprintf("Figures that depend on the load are left out, because paxbank chose the load: %s before, %s now.", before.text, now.text),
 		"To compare them, measure again with "+flags+".")
@@ -213,7 +213,7 @@ func (c *comparison) noiseRemark() remark {
 			`"no" does not prove that nothing changed: the runs may be too few to show it.`}
 	}
 
-	runs := cmp.Or(when(before+now == 2, "one run of each"), fmt.Sprintf("%d and %d runs", before, now))
+	runs := cmp.Or(textfmt.If(before+now == 2, "one run of each"), fmt.Sprintf("%d and %d runs", before, now))
 	return remark{
 		"Even runs of the same bank differ (noise), and " + runs + " cannot show by how much.",
 		fmt.Sprintf("To tell a real difference from noise, measure both with --repeat %d or more.", minRepetitions),

@@ -55,7 +55,7 @@ func (r *costResult) closing() string {
 		delays = append(delays, rangeText(t.Bank.Delays)+" "+kindLabels[t.Kind])
 	}
 	missed := slices.ContainsFunc(r.Thresholds, func(t threshold) bool { return t.Verdict == Fail })
-	cause := cmp.Or(when(r.audited == Fail, " (a check of the bank failed)"), when(missed, " (threshold missed)"))
+	cause := cmp.Or(textfmt.If(r.audited == Fail, " (a check of the bank failed)"), textfmt.If(missed, " (threshold missed)"))
 	return r.Verdict + cause + ": message delays per transfer: " + strings.Join(delays, ", ")
 }
 

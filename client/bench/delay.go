@@ -1,10 +1,8 @@
 package bench
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
 	"strings"
 	"time"
@@ -48,14 +46,11 @@ func (c *Command) checkDelay(env *Env, p *plan) (err error) {
 }
 
 // startProxy puts the proxy between the nodes, from their next reset on.
-func (s *setup) startProxy() (err error) {
-	listen := func(_, _ string) (net.Listener, error) { return s.processes.Listen() }
+func (s *setup) startProxy() error {
 	s.bank.control.Limits = s.plan.timeouts
 	counts := s.plan.settings.Preset == costPreset
-	s.bank.proxy, err = links.New(s.bank.topology, links.Options{Listen: listen, Messages: counts, Opaque: counts})
-	if err == nil {
-		s.bank.proxy.SetLatency(s.plan.delay.Within, s.plan.delay.Between)
-	}
+	err := s.nodes.StartProxy(links.Options{Messages: counts, Opaque: counts}, s.plan.delay)
+	s.bank.proxy = s.nodes.Proxy
 	return err
 }
 
@@ -65,14 +60,6 @@ func (b *bank) told(id string) *topology.Topology {
 		return b.topology
 	}
 	return b.proxy.Topology(id)
-}
-
-// moved connects to a node that was restarted, perhaps at another address.
-func (b *bank) moved(id, address string) error {
-	if b.proxy != nil {
-		b.proxy.Moved(id, address)
-	}
-	return b.peer(id).dial(address)
 }
 
 // missesPorts reports whether the nodes have a further port that the proxy does not forward.
@@ -86,8 +73,7 @@ func (s *setup) undelayed(all *recorder) error {
 	if s.bank.proxy == nil {
 		return nil
 	}
-	unused := s.bank.proxy.Bypassed(slices.Max(all.commits) > 0, all.counts[workload.Cross][committed] > 0)
-	if why := cmp.Or(unused, s.processes.DirectConnection()); why != "" {
+	if why := s.nodes.Bypassed(slices.Max(all.commits) > 0, all.counts[workload.Cross][committed] > 0); why != "" {
 		return fmt.Errorf("the delay cannot be applied, since the nodes bypass paxbank's proxy: %s", why)
 	}
 	return nil

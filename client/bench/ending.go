@@ -11,6 +11,7 @@ import (
 
 	verdicts "paxbank/client/judge/result"
 	"paxbank/client/report"
+	"paxbank/client/support/textfmt"
 )
 
 // However a benchmark ends, its exit code, junit.xml, report.md and --json have one verdict.
@@ -101,7 +102,7 @@ type Summary struct {
 
 // VerdictOf returns the verdict that belongs to an exit code.
 func VerdictOf(exitCode int) string {
-	return cmp.Or(when(exitCode == exitPass, Pass), when(exitCode == exitFail, Fail), Unknown)
+	return cmp.Or(textfmt.If(exitCode == exitPass, "%s", Pass), textfmt.If(exitCode == exitFail, "%s", Fail), Unknown)
 }
 
 // Store writes report.md and junit.xml.
@@ -112,7 +113,7 @@ func (s *Summary) Store(dir string) error {
 func (s *Summary) markdown(w io.Writer) error {
 	doc := report.NewDocument(w)
 	doc.Heading(1, reportTitle)
-	doc.Text(verdictLead + s.Verdict + enclosed(": ", cmp.Or(when(len(s.Rows) == 0, "nothing was measured"), s.Reason), "") + ".")
+	doc.Text(verdictLead + s.Verdict + enclosed(": ", cmp.Or(textfmt.If(len(s.Rows) == 0, "nothing was measured"), s.Reason), "") + ".")
 	doc.Code(paragraphs(s.Problems...))
 	for _, text := range slices.Concat(s.Method, s.Figures) {
 		doc.Text(text)

@@ -12,6 +12,7 @@ import (
 	"paxbank/client/input/testset"
 	"paxbank/client/nodes/failover"
 	"paxbank/client/nodes/readiness"
+	"paxbank/client/nodes/running"
 	"paxbank/client/support/textfmt"
 	"paxbank/internal/topology"
 )
@@ -89,17 +90,11 @@ func selectOne(name string, t *topology.Topology) (testset.Selector, error) {
 	return selector, nil
 }
 
-// processes can kill and restart nodes.
-type processes interface {
-	Kill(id string) error
-	Restart(ctx context.Context, id string) (address string, err error)
-}
-
 // nemesis injects faults while a load runs.
 type nemesis struct {
 	engine     *engine
 	events     []event
-	killer     processes // nil: nodes are disconnected
+	kills      *setup // nil: nodes are disconnected
 	beforeKill func()
 	injected   []fault
 	hit        []*peer // by event
@@ -129,12 +124,15 @@ func (n *nemesis) execute(ctx context.Context, i int) error {
 	if err != nil {
 		return err
 	}
-	if err := n.inject(ctx, &n.events[i], p); err != nil {
+	noteTime := func() {
+		n.engine.outages.changed(p.cluster, i)
+		n.hit[i], n.injected[i].at = p, n.engine.now()
+		n.engine.workers[p.cluster].watch(&n.injected[i])
+	}
+	if err := n.inject(ctx, &n.events[i], p, noteTime); err != nil {
 		return err
 	}
-	n.engine.outages.changed(p.cluster, i)
-	n.hit[i], n.injected[i].at = p, n.engine.now()
-	n.engine.workers[p.cluster].watch(&n.injected[i])
+
 	var unled []int
 	if b.control.ElectsOnlyOnTransfer {
 		unled = b.working()
@@ -162,30 +160,36 @@ func (n *nemesis) target(ctx context.Context, i int) (*peer, error) {
 	return b.peer(id), nil
 }
 
-func (n *nemesis) inject(ctx context.Context, ev *event, p *peer) error {
+// inject fails or recovers a node, and calls noteTime at the moment at which that takes effect.
+func (n *nemesis) inject(ctx context.Context, ev *event, p *peer, noteTime func()) error {
 	b := n.engine.bank
 	switch {
-	case n.killer == nil:
-		return b.setLive(ctx, p, ev.recover)
-	case !ev.recover:
+	case n.kills != nil && !ev.recover:
 		b.markLive(p, false)
 		n.beforeKill()
-		return n.killer.Kill(p.id)
+		return running.Kill(n.kills.nodes.Killer, []string{p.id}, noteTime)
+	case n.kills != nil:
+		if err := n.restart(ctx, p); err != nil {
+			return err
+		}
 	}
-	address, err := n.killer.Restart(ctx, p.id)
-	if err != nil {
+
+	if err := b.setLive(ctx, p, ev.recover); err != nil {
 		return err
 	}
-	if err := b.moved(p.id, address); err != nil {
+	noteTime()
+	return nil
+}
+
+// restart starts a killed node again. With the epoch unchanged, it continues with the state on its disk.
+func (n *nemesis) restart(ctx context.Context, p *peer) error {
+	if err := n.kills.restart(ctx, p.id); err != nil {
 		return err
 	}
-	callCtx, cancel := context.WithTimeout(ctx, readiness.ResetTimeout)
+	ctx, cancel := context.WithTimeout(ctx, readiness.ResetTimeout)
 	defer cancel()
-	// With the epoch unchanged, the node continues with the state on its disk.
-	if _, err := b.control.Configure(callCtx, p.id, b.epoch, true); err != nil {
-		return err
-	}
-	return b.setLive(ctx, p, true)
+	_, err := n.engine.bank.control.Configure(ctx, p.id, n.engine.bank.epoch, true)
+	return err
 }
 
 // report adds the faults to a run, and the failovers. REQUIRES: run and the load have ended.
@@ -229,7 +233,7 @@ func (r *Result) withoutFault() bool {
 }
 
 func (f *FaultResult) failoverText() string {
-	return when(f.FailoverUnfinished, ">") + cell(f.FailoverMillis, showMillis)
+	return textfmt.If(f.FailoverUnfinished, ">") + cell(f.FailoverMillis, showMillis)
 }
 
 func showMillis(ms float64) string { return textfmt.Latency(ms * 1000) }

@@ -45,7 +45,7 @@ func (s statistic) of(p *Percentiles) *float64 {
 
 // heading returns the statistic as the name of a column.
 func (s statistic) heading() string {
-	return ">" + cmp.Or(when(s.percentile > 0, s.name), capitalized(s.name))
+	return ">" + cmp.Or(textfmt.If(s.percentile > 0, "%s", s.name), textfmt.Capitalized(s.name))
 }
 
 // quantity is a figure of a run.

@@ -8,7 +8,7 @@ import (
 
 	"paxbank/client/nodes/readiness"
 	"paxbank/client/nodes/rpc"
-	"paxbank/client/nodes/runner"
+	"paxbank/client/nodes/running"
 	"paxbank/client/record"
 	"paxbank/client/report"
 	pb "paxbank/proto/paxbank/v1"
@@ -53,7 +53,7 @@ func (m *measurement) noteHang(ctx context.Context, run *Run) {
 		return
 	}
 
-	m.addOutput(ctx, facts.Nodes)
+	m.addOutput(ctx, facts)
 	run.Hang = report.HangText(m.bank.topology, facts)
 	run.Verdict, run.Advice = Unknown, ""
 	run.Problems = slices.Insert(run.Problems, 0, hangProblem)
@@ -77,34 +77,19 @@ func (b *bank) stalledNode(ctx context.Context, p *peer) record.StalledNode {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	status, err := pb.NewControlClient(p.connection()).Status(ctx, &pb.StatusRequest{})
-	switch {
-	case err == nil:
-		return runner.StalledNodeOf(p.id, status)
-	case rpc.CutShort(ctx):
-		return record.StalledNode{ID: p.id, Role: record.Silent}
+	if err != nil && rpc.CutShort(ctx) {
+		return running.StateOf(p.id, nil, nil)
 	}
-	return record.StalledNode{ID: p.id, Role: record.StatusFails, Error: err.Error()}
+	return running.StateOf(p.id, status, err)
 }
 
 // addOutput adds what the nodes have printed, and their stacks. To ask for these ends the nodes.
-func (m *measurement) addOutput(ctx context.Context, nodes []record.StalledNode) {
-	if m.processes == nil {
-		return
-	}
-
-	var running []string
-	for i, node := range nodes {
-		if node.Role != record.Down {
+func (m *measurement) addOutput(ctx context.Context, facts *record.Stall) {
+	for i := range facts.Nodes {
+		if node := &facts.Nodes[i]; m.printed != nil && node.Role != record.Down {
 			printed := m.printed(node.ID)
-			nodes[i].Exception, nodes[i].Printed = printed.Exception, printed.LastLines
-			running = append(running, node.ID)
+			node.Exception, node.Printed = printed.Exception, printed.LastLines
 		}
 	}
-
-	stacks := m.processes.Stacks(ctx, running)
-	for i, node := range nodes {
-		for _, stack := range stacks[node.ID] {
-			nodes[i].Stacks = append(nodes[i].Stacks, record.Stack(stack))
-		}
-	}
+	m.nodes.AddStacks(ctx, facts)
 }

@@ -5,6 +5,8 @@ import (
 	"context"
 	"fmt"
 	"time"
+
+	"paxbank/client/support/textfmt"
 )
 
 // The full load finds the peak throughput, but its operations queue behind each other, so their latency says
@@ -85,7 +87,7 @@ func (s *setup) measureLight(ctx context.Context, l load, title string) (*lightL
 	light := &lightLoad{Seconds: l.duration.Seconds(), Clients: l.clients}
 	m := s.newMeasurement(l)
 	if err := m.take(ctx, title); err != nil {
-		light.Problems = []string{cmp.Or(when(ctx.Err() != nil, "interrupted"), err.Error())}
+		light.Problems = []string{cmp.Or(textfmt.If(ctx.Err() != nil, "interrupted"), err.Error())}
 		return light, &audit{}
 	}
 

@@ -48,8 +48,8 @@ func (m *measurement) take(ctx context.Context, title string) error {
 		return err
 	}
 	m.lastCommit = time.Now()
-	if m.processes != nil {
-		m.printed = m.processes.Printed()
+	if m.nodes.Processes != nil {
+		m.printed = m.nodes.Processes.Printed()
 	}
 	runErr := m.run(ctx, title)
 	if ctx.Err() != nil {
@@ -76,10 +76,10 @@ func (m *measurement) take(ctx context.Context, title string) error {
 }
 
 func (m *measurement) pids() []int {
-	if m.processes == nil {
+	if m.nodes.Processes == nil {
 		return nil
 	}
-	return m.processes.PIDs()
+	return m.nodes.Processes.PIDs()
 }
 
 // run runs the load, injects the faults and shows the progress.

@@ -20,7 +20,7 @@ type method struct {
 
 func (r *Result) method() method {
 	s := &r.Settings
-	sent := cmp.Or(when(s.Searched, atSearchedLoad+" ("+s.pressure()+")"), when(s.TargetPerS > 0, "at "+s.pressure()), "with "+s.pressure())
+	sent := cmp.Or(textfmt.If(s.Searched, "%s", atSearchedLoad+" ("+s.pressure()+")"), textfmt.If(s.TargetPerS > 0, "%s", "at "+s.pressure()), "with "+s.pressure())
 	return method{results: []*Result{r}, subject: "The result is", sent: sent}
 }
 
@@ -50,19 +50,19 @@ func (m method) text() string {
 	s := &m.results[0].Settings
 	unchecked := slices.ContainsFunc(m.results, func(r *Result) bool { return r.Verdict != Pass && r.MoneyOK == nil })
 
-	delay := when(!m.varies("delay"), enclosed(", with a delay of ", s.Delay, " for each message between nodes"))
-	machine := cmp.Or(when(s.SharedMachine, "The nodes and the load generator, paxbank, shared one machine"), "The load generator, paxbank, ran on one machine")
-	warmup := when(s.WarmupSeconds > 0, fmt.Sprintf(" after a warm-up of %g s", s.WarmupSeconds))
+	delay := textfmt.If(!m.varies("delay"), "%s", enclosed(", with a delay of ", s.Delay, " for each message between nodes"))
+	machine := cmp.Or(textfmt.If(s.SharedMachine, "The nodes and the load generator, paxbank, shared one machine"), "The load generator, paxbank, ran on one machine")
+	warmup := textfmt.If(s.WarmupSeconds > 0, "%s", fmt.Sprintf(" after a warm-up of %g s", s.WarmupSeconds))
 	return m.bank() + ". " +
 		machine + enclosed(" (", s.Host, ")") + delay + ". " +
 		m.load() + ". " +
-		m.subject + " " + s.length() + warmup + ", on a fresh bank" + when(!unchecked, " whose balances were checked afterwards") + "."
+		m.subject + " " + s.length() + warmup + ", on a fresh bank" + textfmt.If(!unchecked, " whose balances were checked afterwards") + "."
 }
 
 func (m method) bank() string {
 	s := &m.results[0].Settings
 	changes := slices.ContainsFunc(m.varied, func(flag string) bool { return sweepable[flag].sets == theBank })
-	return "The bank had " + s.bankForReaders() + " each" + when(changes, " at the first value") + enclosed(", and ", s.whatRan(), "")
+	return "The bank had " + s.bankForReaders() + " each" + textfmt.If(changes, " at the first value") + enclosed(", and ", s.whatRan(), "")
 }
 
 // bankForReaders describes the size of the bank. Unlike the stored setting, it groups the digits of large numbers.
@@ -90,16 +90,16 @@ func (s *Settings) bareProgram() string {
 
 func (m method) load() string {
 	s := &m.results[0].Settings
-	mix := cmp.Or(when(m.varies("read"), "reads and transfers"), s.Mix)
-	skew := when(!m.varies("skew"), strings.TrimPrefix(setting.Skew(s.Skew, s.Hot), ", "))
+	mix := cmp.Or(textfmt.If(m.varies("read"), "reads and transfers"), s.Mix)
+	skew := textfmt.If(!m.varies("skew"), "%s", strings.TrimPrefix(setting.Skew(s.Skew, s.Hot), ", "))
 	details := strings.Join(nonEmpty([]string{enclosed("the preset ", s.Preset, ""), skew}), ", ")
-	sent := m.sent + when(s.Submission != streamSubmission, ", each in a gRPC call of its own") + when(s.FaultsBy != "", ", while nodes failed")
+	sent := m.sent + textfmt.If(s.Submission != streamSubmission, ", each in a gRPC call of its own") + textfmt.If(s.FaultsBy != "", ", while nodes failed")
 
 	hasTransfers := s.ReadPercent < 100 || m.varies("read")
 	hasOneShare := hasTransfers && s.Groups == 0 && !m.varies("cross")
-	share := cmp.Or(when(s.CrossPercent > 0, fmt.Sprintf("%g %% of the transfers", s.CrossPercent)), "no transfer")
+	share := cmp.Or(textfmt.If(s.CrossPercent > 0, "%s", fmt.Sprintf("%g %% of the transfers", s.CrossPercent)), "no transfer")
 	return "The load consisted of " + mix + enclosed(" (", details, ")") + ", which paxbank sent " + sent +
-		when(hasOneShare, "; "+share+" went across clusters")
+		textfmt.If(hasOneShare, "%s", "; "+share+" went across clusters")
 }
 
 // terms explains the words of some tables to a reader who does not know paxbank.
@@ -110,11 +110,12 @@ func terms(tables []section, results ...*Result) string {
 	hasPassed := slices.ContainsFunc(results, func(r *Result) bool { return r.Verdict == Pass })
 	return "Throughput is the number of operations that committed in a second. " +
 		"Latency is the time until such an operation was answered" + enclosed(": ", percentileTerms(tables), "") + "." +
-		when(isClosed, " An operation is in flight from when it is sent until it is answered.") +
-		when(isSkewed, " With a skew (zipf) of 0, all items are used equally; with 0.99, a few items get most operations.") +
-		when(toReport(results...) == &underLightLoad, " Each run under this full load was followed by a light load: one operation at a time"+lightLength(results)+".") +
-		when(hasPassed, ` The verdict "pass" says that the balances were right`+when(hasThresholds, " and the thresholds were met")+
+		textfmt.If(isClosed, " An operation is in flight from when it is sent until it is answered.") +
+		textfmt.If(isSkewed, " With a skew (zipf) of 0, all items are used equally; with 0.99, a few items get most operations.") +
+		textfmt.If(toReport(results...) == &underLightLoad, "%s", " Each run under this full load was followed by a light load: one operation at a time"+lightLength(results)+".") +
+		textfmt.If(hasPassed, "%s", ` The verdict "pass" says that the balances were right`+textfmt.If(hasThresholds, " and the thresholds were met")+
 			", not how reliable the figures are.")
+
 }
 
 // lightLength continues a sentence with how long the light loads of some results have lasted.
@@ -145,7 +146,7 @@ func percentileTerms(tables []section) string {
 	}
 	for _, p := range allPercentiles {
 		if slices.Contains(words, p.name) {
-			defined = append(defined, fmt.Sprintf("%g %%%s at most %s", p.percentile, when(defined == nil, " of them took"), p.name))
+			defined = append(defined, fmt.Sprintf("%g %%%s at most %s", p.percentile, textfmt.If(defined == nil, " of them took"), p.name))
 		}
 	}
 	return strings.Join(defined, ", ")
@@ -153,7 +154,7 @@ func percentileTerms(tables []section) string {
 
 // length says how much was measured, as in "the median of 6 runs of 10 s".
 func (s *Settings) length() string {
-	runs := cmp.Or(when(s.Repeat > 1, fmt.Sprintf("the median of %d runs", s.Repeat)), "one run")
-	each := cmp.Or(when(s.Transactions > 0, textfmt.Thousands(s.Transactions)+" operations"), fmt.Sprintf("%g s", s.DurationSeconds))
+	runs := cmp.Or(textfmt.If(s.Repeat > 1, "%s", fmt.Sprintf("the median of %d runs", s.Repeat)), "one run")
+	each := cmp.Or(textfmt.If(s.Transactions > 0, "%s", textfmt.Thousands(s.Transactions)+" operations"), fmt.Sprintf("%g s", s.DurationSeconds))
 	return runs + " of " + each
 }

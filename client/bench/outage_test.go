@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"net"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -14,12 +12,10 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
-	"google.golang.org/grpc/test/bufconn"
 
 	"paxbank/client/bench/workload"
-	"paxbank/client/nodes/readiness"
+	"paxbank/client/nodes/running/runningtest"
 	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
@@ -121,22 +117,23 @@ func (n *outageNode) Resolve(_ context.Context, q *pb.ResolveRequest) (*pb.Resol
 // bankInMemory connects to one node without a socket, so that time can be virtual.
 func bankInMemory(t *testing.T, n pb.BankServer) *bank {
 	t.Helper()
-	listener, server := bufconn.Listen(1<<16), grpc.NewServer(grpc.WaitForHandlers(true))
+	var network runningtest.Network
+	server := grpc.NewServer(grpc.WaitForHandlers(true))
 	pb.RegisterBankServer(server, n)
-	go server.Serve(listener)
+	go server.Serve(network.Listen("n1:1"))
 	t.Cleanup(server.Stop)
-	conn, err := grpc.NewClient("passthrough:///n1", grpc.WithTransportCredentials(insecure.NewCredentials()),
-		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return listener.DialContext(ctx) }))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { conn.Close() })
+
 	one, err := topology.Uniform(1, 1, 100, 10)
 	if err != nil {
 		t.Fatal(err)
 	}
-	nodes := []*peer{{id: "n1", conns: slices.Repeat([]*grpc.ClientConn{conn}, 1+connections)}}
-	return &bank{topology: one, nodes: nodes, clusters: [][]*peer{nodes}, leaders: make([]atomic.Int32, 1), control: new(readiness.Bank)}
+	one.Clusters[0].Nodes[0].Address = "n1:1"
+	b, err := connect(one, network.Access())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(b.close)
+	return b
 }
 
 // dueOf counts the operations that a load has to measure.

@@ -17,6 +17,8 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"paxbank/client/bench/workload"
+	"paxbank/client/report"
+	"paxbank/client/support/textfmt"
 	"paxbank/internal/viewer"
 )
 
@@ -33,8 +35,9 @@ func IsLinked(name string) bool {
 var pageSource string
 
 var pageTemplate = template.Must(template.New("page").Funcs(template.FuncMap{
-	"right": func(header string) bool { return strings.HasPrefix(header, ">") },
-	"title": func(header string) string { return strings.TrimPrefix(header, ">") },
+	"linked": func(text string) template.HTML { return report.LinkLogs("./", text) },
+	"right":  func(header string) bool { return strings.HasPrefix(header, ">") },
+	"title":  func(header string) string { return strings.TrimPrefix(header, ">") },
 }).Parse(pageSource))
 
 // page is the data of page.html.tmpl, for a benchmark or for a sweep.
@@ -63,8 +66,8 @@ type pageLink struct{ Text, Path string }
 // origin says when and by what a result was measured.
 func (r *Result) origin() string {
 	s := &r.Settings
-	return r.Started.Format("2006-01-02 15:04 UTC") + when(s.Version != "", " · paxbank "+s.Version) +
-		when(s.Commit != "", " · commit "+s.Commit)
+	return r.Started.Format("2006-01-02 15:04 UTC") + textfmt.If(s.Version != "", "%s", " · paxbank "+s.Version) +
+		textfmt.If(s.Commit != "", "%s", " · commit "+s.Commit)
 }
 
 // page writes the page of a sweep.
@@ -97,13 +100,13 @@ func (s *sweep) page(w io.Writer) error {
 func (r *Result) page(w io.Writer, before *Result) error {
 	figures, cautions := r.figures(), strings.TrimPrefix(r.cautionedVerdict(), r.verdict())
 	p := page{
-		Headline: capitalized(figures[0]),
-		Subline:  cmp.Or(capitalized(strings.Join(figures[1:], ", ")), r.Advice),
+		Headline: textfmt.Capitalized(figures[0]),
+		Subline:  cmp.Or(textfmt.Capitalized(strings.Join(figures[1:], ", ")), r.Advice),
 		Verdict:  r.verdict(),
 		Lead:     cautions + " · " + r.Settings.setting().String() + " · " + r.origin(),
 		Tables:   append(r.sections(allStatistics), section{Title: "Settings", Header: settingsHeader, Rows: r.Settings.rows()}),
 		Remarks:  sentences(r.remarks()),
-		Hang:     r.hang(),
+		Hang:     r.lastFacts(),
 		Style:    template.CSS(viewer.ChartsStyle),
 		Script:   template.JS(viewer.ChartsScript),
 		Source:   viewer.SourceOf(viewer.ChartsScript),
@@ -126,7 +129,7 @@ func (r *Result) charts(name string, withLatencies bool) viewer.Load {
 	l := viewer.Load{Name: name, Shown: r.shown()}
 	for i, run := range r.Runs {
 		s := run.chart(r.Settings.ClusterIDs)
-		s.Name = fmt.Sprintf("run %d", i+1) + when(run.Verdict != Pass, ", "+inWords(run.Verdict))
+		s.Name = fmt.Sprintf("run %d", i+1) + textfmt.If(run.Verdict != Pass, "%s", ", "+inWords(run.Verdict))
 		if !withLatencies {
 			s.Percentiles, s.Distribution = []viewer.Percentile{}, []viewer.Distribution{}
 		}

@@ -57,6 +57,9 @@ func (p *peer) dial(address string) error {
 		grpc.WithInitialWindowSize(grpcopts.Window), grpc.WithInitialConnWindowSize(grpcopts.Window),
 		grpc.WithDefaultCallOptions(grpc.MaxCallSendMsgSize(grpcopts.MaxMessageBytes)),
 	}
+	if p.access != nil {
+		options = append(options, p.access.Transport...)
+	}
 	first, err := rpc.Dial(p.id, address, p.quota, p.access, options...)
 	if err != nil {
 		return err

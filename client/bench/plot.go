@@ -38,7 +38,7 @@ func (r *Result) plot(w io.Writer) error {
 // headline says what the table and the plot of a sweep show.
 func (s *sweep) headline() string {
 	names := textfmt.And(s.each(s.Points[0], func(flag string, _ float64) string { return sweepable[flag].words }))
-	return cmp.Or(when(s.variesLoad(), "Latency against throughput, by "), "Throughput and latency by ") + names
+	return cmp.Or(textfmt.If(s.variesLoad(), "Latency against throughput, by "), "Throughput and latency by ") + names
 }
 
 // variesLoad reports whether the first swept flag says how hard the bank is driven.
@@ -66,7 +66,7 @@ func (s *sweep) plot(w io.Writer) error {
 	if s.variesLoad() {
 		picture.X, picture.Panels = throughputAxis, []chart.Panel{latency}
 	} else {
-		throughput := chart.Panel{Y: when(s.searched(), "peak ") + throughputAxis, Curves: s.curves(throughputFigure)}
+		throughput := chart.Panel{Y: textfmt.If(s.searched(), "peak ") + throughputAxis, Curves: s.curves(throughputFigure)}
 		picture.X, picture.XValues, picture.Panels = sweepable[s.Flag].label(), s.Values, []chart.Panel{throughput, latency}
 		picture.Panels = s.withP99(picture.Panels, len(latencies))
 	}
@@ -84,7 +84,7 @@ func (s *sweep) withP99(panels []chart.Panel, drawn int) []chart.Panel {
 	curves := s.curves(p99)
 
 	if s.SecondFlag != "" || isUnderFullLoad(p99) {
-		under := cmp.Or(when(isUnderFullLoad(p99), " under the full load"), underLightLoad.under)
+		under := cmp.Or(textfmt.If(isUnderFullLoad(p99), " under the full load"), underLightLoad.under)
 		return append(panels, chart.Panel{Y: "p99 latency" + under + " (ms)", Curves: curves})
 	}
 	curves[0].Name, curves[0].Style = statP99.name, drawn
@@ -139,9 +139,9 @@ func (s *sweep) dot(p sweepPoint, q quantity) chart.Point {
 	}
 
 	labelled := isLatency && q.name == s.plottedLatencies()[0].name
-	dot.Label = when(labelled && s.queued(p), "*")
+	dot.Label = textfmt.If(labelled && s.queued(p), "*")
 	if s.variesLoad() {
-		dot.X, dot.Label = *r.median(throughputFigure), when(labelled, textfmt.Number(p.Value))+dot.Label
+		dot.X, dot.Label = *r.median(throughputFigure), textfmt.If(labelled, "%s", textfmt.Number(p.Value))+dot.Label
 	}
 	return dot
 }
@@ -162,14 +162,14 @@ func (s *sweep) caption(points []sweepPoint) []string {
 	hasLightLoad := toReport(s.results()...) == &underLightLoad
 
 	return nonEmpty([]string{
-		when(s.variesLoad(), "Labels: "+sweepable[s.Flag].label()+"."),
-		when(some(hasIntervals), "Bars: 95 % confidence intervals."),
-		when(some(isLowerBound), "Arrow: the peak is at least this high."),
-		when(some(wasBehind), "Hollow mark: the bank did not keep up."),
-		when(slices.ContainsFunc(points, s.queued), queueFootnote),
-		when(some(wasBusy), "The machine was busy, so the figures are unreliable."),
-		when(missing > 0, fmt.Sprintf("%d of %d values are not drawn.", missing, s.size())),
+		textfmt.If(s.variesLoad(), "%s", "Labels: "+sweepable[s.Flag].label()+"."),
+		textfmt.If(some(hasIntervals), "%s", "Bars: 95 % confidence intervals."),
+		textfmt.If(some(isLowerBound), "Arrow: the peak is at least this high."),
+		textfmt.If(some(wasBehind), "Hollow mark: the bank did not keep up."),
+		textfmt.If(slices.ContainsFunc(points, s.queued), "%s", queueFootnote),
+		textfmt.If(some(wasBusy), "The machine was busy, so the figures are unreliable."),
+		textfmt.If(missing > 0, "%s", fmt.Sprintf("%d of %d values are not drawn.", missing, s.size())),
 		common.String() + ". Load: " + s.workload() + ". Each point is " + first.length() +
-			when(hasLightLoad, ", and then a light load"+lightLength(s.results())) + ". Machine: " + orUnknown(first.Host) + ".",
+			textfmt.If(hasLightLoad, "%s", ", and then a light load"+lightLength(s.results())) + ". Machine: " + orUnknown(first.Host) + ".",
 	})
 }

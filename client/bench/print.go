@@ -6,7 +6,6 @@ import (
 	"io"
 	"slices"
 	"strconv"
-	"strings"
 
 	"paxbank/client/input/setting"
 	"paxbank/client/support/textfmt"
@@ -128,7 +127,7 @@ func (s *Settings) pressure() string {
 // perClient says how the operations in flight come about, where that is not plain.
 func (s *Settings) perClient() string {
 	spread := s.TargetPerS == 0 && s.Transactions == 0 && s.Clients > 1 && s.Inflight > 1
-	return when(spread, fmt.Sprintf(" (%d clients × %s)", s.Clients, textfmt.Thousands(int64(s.Inflight))))
+	return textfmt.If(spread, "%s", fmt.Sprintf(" (%d clients × %s)", s.Clients, textfmt.Thousands(int64(s.Inflight))))
 }
 
 func orUnknown(s string) string { return cmp.Or(s, "not known") }
@@ -143,9 +142,3 @@ func optional(v *float64, show func(float64) string) string {
 
 func tenths(v float64) string  { return strconv.FormatFloat(v, 'f', 1, 64) }
 func percent(v float64) string { return fmt.Sprintf("%.1f %%", 100*v) }
-
-// capitalized returns a text of ours, which is ASCII at its start, as the beginning of a sentence.
-func capitalized(text string) string {
-	first := min(len(text), 1)
-	return strings.ToUpper(text[:first]) + text[first:]
-}

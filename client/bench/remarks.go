@@ -21,7 +21,7 @@ func (r remark) after(lead string) remark { return remark{enclosed(lead, r.fact,
 
 // remarkIf returns a remark if it applies, and otherwise an empty one.
 func remarkIf(applies bool, fact, advice string) remark {
-	return remark{when(applies, fact), when(applies, advice)}
+	return remark{textfmt.If(applies, "%s", fact), textfmt.If(applies, "%s", advice)}
 }
 
 func factsOnly(texts []string) []remark {
@@ -53,7 +53,7 @@ func (r *Result) remarks() []remark {
 	if r.behindRuns() > 0 {
 		all = append(all, remark{fmt.Sprintf("The bank did not keep up with %s operations/s%s%s.",
 			textfmt.Number(r.Settings.TargetPerS), r.inRuns(r.behindRuns()),
-			when(r.queueGrows(), ", so the latencies are mostly time in a growing queue")), "Lower --rate."})
+			textfmt.If(r.queueGrows(), ", so the latencies are mostly time in a growing queue")), "Lower --rate."})
 	}
 	if runs, most := r.busyRuns(); runs > 0 {
 		all = append(all, busyRemark(r.inRuns(runs), most))
@@ -102,6 +102,9 @@ func (r *Result) limitRemarks() (all []remark) {
 
 // hang returns the facts of the run in which the bank hung, or "". No run follows such a one.
 func (r *Result) hang() string { return r.Runs[len(r.Runs)-1].Hang }
+
+// lastFacts returns those of the hang or the crash that has ended the benchmark, or "". The screen has shown a crash at once.
+func (r *Result) lastFacts() string { return cmp.Or(r.hang(), r.Runs[len(r.Runs)-1].Crash) }
 
 // usageRemarks say what the shown run has used of processors, disks and locks.
 func (r *Result) usageRemarks() (all []string) {
@@ -247,17 +250,17 @@ func (r *Result) cautions() (all []string) {
 func (r *Result) figures() []string {
 	switch r.Verdict {
 	case Fail:
-		return []string{"no throughput, because " + cmp.Or(when(r.Crashed != nil, strings.Join(r.Problems, " ")), "a check failed")}
+		return []string{"no throughput, because " + cmp.Or(textfmt.If(r.Crashed != nil, "%s", strings.Join(r.Problems, " ")), "a check failed")}
 	case Unknown:
-		return []string{"no throughput, because " + cmp.Or(when(r.Hang != "", hangProblem), "the bank's state could not be checked")}
+		return []string{"no throughput, because " + cmp.Or(textfmt.If(r.Hang != "", "%s", hangProblem), "the bank's state could not be checked")}
 	case Void:
 		return []string{"no throughput, because " + strings.TrimPrefix(strings.Join(r.Problems, " "), voidPrefix)}
 	}
 
 	throughput := r.throughputName() + " " + r.throughputText(r.typical(throughputFigure)) + " committed/s" +
-		when(len(r.Runs) > 1, fmt.Sprintf(" (median of %d runs)", len(r.Runs)))
+		textfmt.If(len(r.Runs) > 1, "%s", fmt.Sprintf(" (median of %d runs)", len(r.Runs)))
 	reported := toReport(r)
-	queueing := when(reported == &underFullLoad && r.Settings.queues(), ", including queueing")
+	queueing := textfmt.If(reported == &underFullLoad && r.Settings.queues(), ", including queueing")
 	return []string{throughput, "mean latency" + reported.under + " " + r.latencyFigures(reported.figures) + queueing}
 }
 
@@ -269,7 +272,7 @@ func (r *Result) latencyFigures(latencies []quantity) string {
 			known = append(known, q.statistic.name+" "+q.show(*us))
 		}
 	}
-	return cell(r.typical(latencies[0]), textfmt.Latency) + when(known != nil, " ("+strings.Join(known, ", ")+")")
+	return cell(r.typical(latencies[0]), textfmt.Latency) + textfmt.If(known != nil, "%s", " ("+strings.Join(known, ", ")+")")
 }
 
 // inWords replaces the stored word "void" in a verdict, or in the problem that explains it.

@@ -8,6 +8,7 @@ import (
 
 	verdicts "paxbank/client/judge/result"
 	"paxbank/client/report"
+	"paxbank/client/support/textfmt"
 )
 
 // The files for a project report and for a CI job. Both a benchmark and a sweep write them.
@@ -37,7 +38,7 @@ func (r *Result) markdown(w io.Writer, before *Result) error {
 	doc.Text(terms(sections, r))
 	doc.Image("Throughput and latency over time", benchPlotFile)
 	writeSections(doc, sections, r.remarks())
-	doc.Code(r.hang())
+	doc.Code(r.lastFacts())
 	return doc.Err()
 }
 
@@ -92,14 +93,14 @@ func (r *Result) tests(class string) []report.Test {
 	why := slices.Concat(r.Problems, []string{r.Advice, r.Stopped}, beside(audited.verdict(), audited.cautions()))
 	tests := []report.Test{{
 		Class: class, Name: "audit", Verdict: verdicts.Verdict(audited.verdict()),
-		Message: paragraphs(inWords(strings.Join(nonEmpty(why), "; ")), r.hang()),
+		Message: paragraphs(inWords(strings.Join(nonEmpty(why), "; ")), r.lastFacts()),
 	}}
 	return append(tests, thresholdTests(class, r.Thresholds)...)
 }
 
 func thresholdTests(class string, all []threshold) (tests []report.Test) {
 	for _, t := range all {
-		message := thresholdWords[t.Verdict] + when(t.busy, " because the machine was busy") + ", got " + t.gotText() + enclosed(". ", t.advice, "")
+		message := thresholdWords[t.Verdict] + textfmt.If(t.busy, " because the machine was busy") + ", got " + t.gotText() + enclosed(". ", t.advice, "")
 		tests = append(tests, report.Test{Class: class, Name: "threshold " + t.Threshold, Verdict: verdicts.Verdict(t.Verdict), Message: message})
 	}
 	return tests

@@ -85,6 +85,8 @@ type Run struct {
 	Advice string `json:"advice,omitempty"`
 	// Hang has what the nodes said and did when the bank hung, as lines for people.
 	Hang string `json:"hang,omitempty"`
+	// Crash has the exception of a node that has crashed, with its file and line.
+	Crash string `json:"crash,omitempty"`
 	// Crashed has the node that has ended by itself, with its exit status and its exception. Nothing is then counted.
 	Crashed map[string]string `json:"crashed,omitempty"`
 	// Seconds of the measured window.

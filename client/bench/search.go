@@ -221,8 +221,10 @@ func (r *Result) peakRemark() remark {
 
 // throughputText formats the throughput, which is a lower bound if the search has met a limit.
 func (r *Result) throughputText(perSecond *float64) string {
-	return when(r.peakRemark().fact != "", "at least ") + cell(perSecond, textfmt.Rate)
+	return textfmt.If(r.peakRemark().fact != "", "at least ") + cell(perSecond, textfmt.Rate)
 }
 
 // throughputName says "peak" if paxbank has searched for it.
-func (r *Result) throughputName() string { return when(r.Settings.Searched, "peak ") + "throughput" }
+func (r *Result) throughputName() string {
+	return textfmt.If(r.Settings.Searched, "peak ") + "throughput"
+}

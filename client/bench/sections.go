@@ -79,16 +79,10 @@ func nonEmpty(texts []string) []string {
 	return slices.DeleteFunc(texts, func(text string) bool { return text == "" })
 }
 
-// when returns a text if it applies, and otherwise "".
-func when(applies bool, text string) string {
-	if applies {
-		return text
-	}
-	return ""
-}
-
 // enclosed returns a text between two others, or "" if it is empty.
-func enclosed(before, text, after string) string { return when(text != "", before+text+after) }
+func enclosed(before, text, after string) string {
+	return textfmt.If(text != "", "%s", before+text+after)
+}
 
 // outcomeColumns are the counts of the table of runs. A column is shown only if some run has such operations.
 var outcomeColumns = []struct {
@@ -107,16 +101,16 @@ var outcomeColumns = []struct {
 const readsRemark = "A read that returned a balance counts as committed."
 
 func (r *Result) runsSection() section {
-	title := "Operations" + when(r.Settings.Reads != "", " (transfers and reads)") + " by outcome"
+	title := "Operations" + textfmt.If(r.Settings.Reads != "", " (transfers and reads)") + " by outcome"
 	s := section{Title: title, Header: []string{">Run", "Balances", ">Committed/s"}}
 	for i, run := range r.Runs {
-		balances := cmp.Or(when(run.Crashed != nil, "not checked"), inWords(run.Verdict))
+		balances := cmp.Or(textfmt.If(run.Crashed != nil, "not checked"), inWords(run.Verdict))
 		s.Rows = append(s.Rows, []string{strconv.Itoa(i + 1), balances, cell(run.CommittedPerS, textfmt.Rate)})
 	}
 
 	notes := []string{
-		when(r.Settings.Reads != "", readsRemark),
-		when(hasEmptyCell(s.Rows), "A run that did not pass has no throughput."),
+		textfmt.If(r.Settings.Reads != "", "%s", readsRemark),
+		textfmt.If(hasEmptyCell(s.Rows), "A run that did not pass has no throughput."),
 	}
 	for _, column := range outcomeColumns {
 		if !slices.ContainsFunc(r.Runs, func(run *Run) bool { return column.of(run) > 0 }) {
@@ -126,7 +120,7 @@ func (r *Result) runsSection() section {
 		for i, run := range r.Runs {
 			s.Rows[i] = append(s.Rows[i], textfmt.Thousands(column.of(run)))
 		}
-		notes = append(notes, when(column.meaning != "", column.name+": "+column.meaning+"."))
+		notes = append(notes, textfmt.If(column.meaning != "", "%s", column.name+": "+column.meaning+"."))
 	}
 	s.Remark = paragraphs(notes...)
 	return s
@@ -141,8 +135,9 @@ func (r *Result) mediansSection() section {
 			s.Rows = append(s.Rows, []string{q.title, q.show(v.Median), cell(v.Low, q.show), cell(v.High, q.show)})
 		}
 	}
-	s.Advice = when(len(r.Runs) < minRepetitions,
+	s.Advice = textfmt.If(len(r.Runs) < minRepetitions, "%s",
 		fmt.Sprintf("The 95 %% confidence interval of a median needs --repeat %d or more.", minRepetitions))
+
 	return s
 }
 
@@ -209,12 +204,12 @@ func tooFewFor(lacking []statistic) string {
 		samples := math.Round(100 * minSamplesBeyond / (100 - p.percentile))
 		needs = append(needs, p.name+" needs "+textfmt.Number(samples))
 	}
-	return when(needs != nil, "A percentile is left out if too few operations committed: "+strings.Join(needs, ", ")+".")
+	return textfmt.If(needs != nil, "%s", "A percentile is left out if too few operations committed: "+strings.Join(needs, ", ")+".")
 }
 
 // ofShownRun names the run that a table is about, if there are several.
 func (r *Result) ofShownRun() string {
-	return when(len(r.Runs) > 1, fmt.Sprintf(", run %d", r.shown()+1))
+	return textfmt.If(len(r.Runs) > 1, "%s", fmt.Sprintf(", run %d", r.shown()+1))
 }
 
 func (r *Result) latencySection(columns []statistic) section {
@@ -228,18 +223,18 @@ func (r *Result) latencySection(columns []statistic) section {
 	queueing := r.queueRemark()
 	s.Advice = queueing.advice
 	s.Remark = paragraphs(queueing.fact,
-		when(r.Settings.TargetPerS > 0, "Latency counts from the time at which an operation was due."),
-		when(hadOutage, "healthy: the operations whose clusters had a leader and a majority all the time."),
-		s.Remark, when(hasEmptyCell(s.Rows), r.judgedPercentiles()))
+		textfmt.If(r.Settings.TargetPerS > 0, "Latency counts from the time at which an operation was due."),
+		textfmt.If(hadOutage, "healthy: the operations whose clusters had a leader and a majority all the time."),
+		s.Remark, textfmt.If(hasEmptyCell(s.Rows), "%s", r.judgedPercentiles()))
 	return s
 }
 
 func (r *Result) lightSection(columns []statistic) section {
 	light := r.light()
-	operations := cmp.Or(when(light.Clients > 1, fmt.Sprintf("%d operations", light.Clients)), "one operation")
+	operations := cmp.Or(textfmt.If(light.Clients > 1, "%s", fmt.Sprintf("%d operations", light.Clients)), "one operation")
 	title := fmt.Sprintf("Latency under a light load (%s at a time, for %g s)", operations, light.Seconds)
 	s := latencyTable(title+r.ofShownRun(), kindRows(light.LatencyMicros, light.LatencyMicrosByKind), columns)
-	s.Advice = when(hasEmptyCell(s.Rows), longerLightAdvice(r))
+	s.Advice = textfmt.If(hasEmptyCell(s.Rows), "%s", longerLightAdvice(r))
 	return s
 }
 
@@ -274,10 +269,10 @@ func (r *Result) faultsSection() section {
 		row := []string{f.What, f.Node, fmt.Sprintf("%.2f s", f.AtSeconds), f.failoverText(), next}
 		s.Rows = append(s.Rows, row[:len(s.Header)])
 
-		notes[when(f.AtSeconds > r.Seconds, lateFaultNote)] = true
-		notes[when(f.FailoverUnfinished, `Failover with ">": at least this long, since no new leader worked in time.`)] = true
-		notes[when(f.FailoverMillis == nil, "A fault has no failover if it did not start one.")] = true
-		notes[when(next == noValue, "A fault has no next commit if none of its cluster was timed after it.")] = true
+		notes[textfmt.If(f.AtSeconds > r.Seconds, "%s", lateFaultNote)] = true
+		notes[textfmt.If(f.FailoverUnfinished, "%s", `Failover with ">": at least this long, since no new leader worked in time.`)] = true
+		notes[textfmt.If(f.FailoverMillis == nil, "A fault has no failover if it did not start one.")] = true
+		notes[textfmt.If(next == noValue, "A fault has no next commit if none of its cluster was timed after it.")] = true
 	}
 	s.Remark = paragraphs(slices.Sorted(maps.Keys(notes))...)
 	return s
@@ -300,7 +295,7 @@ func (r *Result) reshardingSection() section {
 			phase("while items move", m.AtSeconds, m.UntilSeconds, m.During),
 			phase("after", m.UntilSeconds, r.Seconds, m.After),
 		},
-		Remark: when(m.Planned > 0, fmt.Sprintf("The bank planned to move %s items, and moved %s. It says of its plan: %s.",
+		Remark: textfmt.If(m.Planned > 0, "%s", fmt.Sprintf("The bank planned to move %s items, and moved %s. It says of its plan: %s.",
 			textfmt.Thousands(int64(m.Planned)), textfmt.Thousands(int64(m.Moved)), m.Message)),
 	}
 }
@@ -312,7 +307,7 @@ func (r *Result) baselineSection() section {
 	}
 
 	shareIf := func(submission string) string {
-		return cmp.Or(when(strings.HasPrefix(r.Settings.Submission, submission), optional(b.Share, percent)), noValue)
+		return cmp.Or(textfmt.If(strings.HasPrefix(r.Settings.Submission, submission), "%s", optional(b.Share, percent)), noValue)
 	}
 	return section{
 		Title:  "Baseline: the best that this machine can do, measured before the run",

@@ -69,7 +69,7 @@ func serve(ctx context.Context, p *point) (exitCode int, err error) {
 			}
 			return exitPass, nil // Ctrl-C is the way to end it
 		}
-		for id, reason := range s.processes.Ended() {
+		for id, reason := range s.nodes.Processes.Ended() {
 			if !told[id] {
 				told[id] = true
 				fmt.Fprintf(p.env.Stderr, "node %s has ended: %s\n", id, reason)
@@ -112,7 +112,7 @@ func (s *setup) printAccess(ctx context.Context) error {
 	call("Submit", fmt.Sprintf(`{"epoch":%d,"client_id":1,"timestamp":1,"transfer":{"from":%d,"to":%d,"amount":1}}`, b.epoch, from, to))
 	p.line("\nRead item %d:", from)
 	call("Read", fmt.Sprintf(`{"epoch":%d,"item":%d}`, b.epoch, from))
-	p.line("\nCalls of Control need the header paxbank-control-token: %s", s.processes.Access().Token)
+	p.line("\nCalls of Control need the header paxbank-control-token: %s", s.nodes.Processes.Access().Token)
 	p.line("The bank is ready. Ctrl-C stops it and deletes its data.")
 	return p.err
 }
@@ -120,7 +120,7 @@ func (s *setup) printAccess(ctx context.Context) error {
 // grpcurl returns the command with its flags. For nodes without reflection it describes the services in a file.
 func (s *setup) grpcurl(ctx context.Context) ([]string, error) {
 	command := []string{"grpcurl", "-plaintext"}
-	if tls := s.processes.Access().TLS; tls != nil {
+	if tls := s.nodes.Processes.Access().TLS; tls != nil {
 		command = []string{"grpcurl", "-cacert", filepath.Join(tls.Dir, "ca.pem"), "-cert", filepath.Join(tls.Dir, "cert.pem"), "-key", filepath.Join(tls.Dir, "key.pem")}
 	}
 	if offered, _ := s.bank.supports(ctx, reflection.ServerReflection_ServerReflectionInfo_FullMethodName); offered {

@@ -11,18 +11,19 @@ import (
 	"sync/atomic"
 
 	"paxbank/client/nodes/launch"
-	"paxbank/client/nodes/readiness"
+	"paxbank/client/nodes/running"
+	"paxbank/client/record/events"
 	pb "paxbank/proto/paxbank/v1"
 )
 
 // setup is a running bank with its plan and environment.
 type setup struct {
-	plan      *plan
-	env       Env
-	bank      *bank
-	processes *launch.Processes
-	temp      string // temporary directory, if Env.Dir is empty
-	dir       string
+	plan  *plan
+	env   Env
+	bank  *bank
+	nodes *running.Bank
+	temp  string // temporary directory, if Env.Dir is empty
+	dir   string
 	// delta has the change of each balance since the last reset, so that one load can follow another.
 	delta []atomic.Int64
 	// profiled is the error of the profiler.
@@ -46,30 +47,24 @@ func open(ctx context.Context, p *plan, env Env) (s *setup, err error) {
 		}
 		s.dir = s.temp
 	}
-	t, access := p.topology, env.Access
-	if env.Attach {
-		if err := access.Check(ctx, t.Nodes()); err != nil {
+	command := env.Command
+	if p.settings.Profiled && !env.Attach {
+		if command, err = profileCommand(command); err != nil {
 			return s, err
 		}
-	} else {
-		env.Progress(fmt.Sprintf("starting %d nodes", len(t.Nodes())))
-		command := env.Command
-		if p.settings.Profiled {
-			if command, err = profileCommand(command); err != nil {
-				return s, err
-			}
-		}
-		s.processes, err = launch.Start(ctx, launch.Config{
-			Topology: t, Command: command, WorkDir: s.env.WorkDir, Access: access, LogDir: s.logs(), DataDir: filepath.Join(s.dir, "data"),
-			Watch: env.watch,
-		})
-		if err != nil {
-			return s, err
-		}
-		s.env.Processes(s.processes)
-		t, access = s.processes.Topology(), s.processes.Access()
 	}
-	s.bank, err = connect(t, access)
+
+	config := launch.Config{
+		Topology: p.topology, Command: command, WorkDir: env.WorkDir, Access: env.Access,
+		LogDir: s.logs(), DataDir: filepath.Join(s.dir, "data"), Watch: env.watch,
+	}
+	spec := running.Spec{Config: config, Attach: env.Attach, FaultCommand: env.FaultCommand, OnProcesses: env.Processes}
+	notice := func(text string) { fmt.Fprintln(env.Stderr, text) }
+	if s.nodes, err = running.Start(ctx, spec, env.Machine, events.Screen(env.Progress, notice, env.Facts)); err != nil {
+		return s, err
+	}
+
+	s.bank, err = connect(s.nodes.Topology(), s.nodes.Access())
 	if err == nil && p.proxied {
 		err = s.startProxy()
 	}
@@ -82,10 +77,8 @@ func (s *setup) close() {
 		s.release()
 		s.bank.close()
 	}
-	if s.processes != nil {
-		s.env.Progress("stopping the nodes")
-		s.processes.Stop()
-		s.env.Processes(nil)
+	if s.nodes != nil {
+		s.nodes.Close()
 		s.env.Progress("")
 	}
 	if s.temp != "" {
@@ -98,11 +91,7 @@ func (s *setup) release() {
 	if !s.env.Attach {
 		return
 	}
-	var hosts readiness.Restarter
-	if len(s.env.FaultCommand) > 0 {
-		hosts = launch.NewHosts(s.env.FaultCommand, s.plan.topology, s.env.Access)
-	}
-	if err := s.bank.control.Release(hosts, false); err != nil {
+	if err := s.bank.control.Release(s.nodes.Killer, false); err != nil {
 		s.env.Progress("")
 		fmt.Fprintln(cmp.Or(s.env.Stderr, io.Discard), err)
 	}
@@ -136,20 +125,22 @@ func (s *setup) chooseStreams(ctx context.Context, l *load) error {
 
 // restartKilled restarts nodes that an earlier run has killed.
 func (s *setup) restartKilled(ctx context.Context) error {
-	if s.processes == nil {
-		return nil
-	}
-	for id := range s.processes.Ended() {
-		address, err := s.processes.Restart(ctx, id)
-		if err != nil {
-			return err
-		}
-		if err := s.bank.moved(id, address); err != nil {
+	for id := range s.nodes.Ended() {
+		if err := s.restart(ctx, id); err != nil {
 			return err
 		}
 	}
-	s.bank.topology = s.processes.Topology()
+	s.bank.topology = s.nodes.Topology()
 	return nil
+}
+
+// restart starts a killed node again, and connects to it, perhaps at another address.
+func (s *setup) restart(ctx context.Context, id string) error {
+	address, err := s.nodes.Restart(ctx, id)
+	if err != nil {
+		return err
+	}
+	return s.bank.peer(id).dial(address)
 }
 
 // freshBank resets the nodes, and returns the load of the plan as these nodes can take it.
@@ -177,12 +168,4 @@ func (s *setup) freshBank(ctx context.Context, rehearseElection bool) (l load, e
 		return l, errors.New("--reshard needs nodes that implement SubmitStream")
 	}
 	return l, nil
-}
-
-// killer returns what kills and restarts the nodes.
-func (s *setup) killer() processes {
-	if s.env.Attach {
-		return launch.NewHosts(s.env.FaultCommand, s.plan.topology, s.env.Access)
-	}
-	return s.processes
 }

@@ -27,12 +27,12 @@ func (s *sweep) conditions() []string {
 func (s *sweep) workload() string {
 	t := &s.Points[0].Result.Settings
 	parts := []string{
-		cmp.Or(when(s.varies("read"), "reads and transfers"), t.Preset, t.Mix),
-		when(!s.varies("cross"), fmt.Sprintf("%g %% across clusters", t.CrossPercent)),
-		when(!s.varies("skew"), strings.TrimPrefix(setting.Skew(t.Skew, t.Hot), ", ")),
+		cmp.Or(textfmt.If(s.varies("read"), "reads and transfers"), t.Preset, t.Mix),
+		textfmt.If(!s.varies("cross"), "%s", fmt.Sprintf("%g %% across clusters", t.CrossPercent)),
+		textfmt.If(!s.varies("skew"), "%s", strings.TrimPrefix(setting.Skew(t.Skew, t.Hot), ", ")),
 		s.pressure(),
-		when(t.Submission != "stream", "one gRPC call per operation"),
-		when(t.FaultsBy != "", "with faults"),
+		textfmt.If(t.Submission != "stream", "one gRPC call per operation"),
+		textfmt.If(t.FaultsBy != "", "with faults"),
 	}
 	return strings.Join(nonEmpty(parts), ", ")
 }
@@ -50,7 +50,7 @@ func (s *sweep) pressure() string {
 	case t.TargetPerS > 0:
 		return t.pressure()
 	case s.varies("clients"):
-		return when(!s.varies("inflight"), "operations in flight per client: "+textfmt.Thousands(int64(t.Inflight)))
+		return textfmt.If(!s.varies("inflight"), "%s", "operations in flight per client: "+textfmt.Thousands(int64(t.Inflight)))
 	case s.varies("inflight"):
 		return "clients: " + textfmt.Thousands(int64(t.Clients))
 	case slices.ContainsFunc(s.results(), func(r *Result) bool { return r.Settings.pressure() != t.pressure() }): // as in its baseline
@@ -100,7 +100,7 @@ func (s *sweep) afterVerdict() string {
 	crashed := slices.ContainsFunc(s.results(), func(r *Result) bool { return r.Crashed != nil })
 	measured := slices.DeleteFunc(slices.Clone(s.Points), func(p sweepPoint) bool { return p.Result.Verdict != Pass })
 	return enclosed(" (", strings.Join(beside(s.verdict(), s.cautions()), ", "), ")") +
-		": " + when(crashed, "a node crashed, ") + fmt.Sprintf("%d of %d rows measured", len(measured), s.size())
+		": " + textfmt.If(crashed, "a node crashed, ") + fmt.Sprintf("%d of %d rows measured", len(measured), s.size())
 }
 
 // locateLogs makes the paths of logs in a text about a point count from the directory of the sweep.
@@ -122,7 +122,7 @@ func (s *sweep) cautions() (all []string) {
 
 // rowRemarks returns in a few words each what a reader of a row has to know.
 func (s *sweep) rowRemarks(p sweepPoint) []string {
-	return nonEmpty(append(p.Result.cautions(), when(s.queued(p), "latency is mostly time in a queue")))
+	return nonEmpty(append(p.Result.cautions(), textfmt.If(s.queued(p), "latency is mostly time in a queue")))
 }
 
 // whereTrue returns a sentence for each fact that holds for some points, with these points.
@@ -135,7 +135,7 @@ func (s *sweep) whereTrue(factsOf func(sweepPoint) []string) []string {
 		}
 	}
 	return lists.Map(facts, func(fact string) string {
-		where := cmp.Or(when(len(points[fact]) == len(s.Points), "Every row"), strings.Join(points[fact], "; "))
+		where := cmp.Or(textfmt.If(len(points[fact]) == len(s.Points), "Every row"), strings.Join(points[fact], "; "))
 		return where + ": " + fact + "."
 	})
 }
@@ -143,7 +143,7 @@ func (s *sweep) whereTrue(factsOf func(sweepPoint) []string) []string {
 // hangs returns the facts of the points at which the bank hung.
 func (s *sweep) hangs() string {
 	return paragraphs(lists.Map(s.Points, func(p sweepPoint) string {
-		return enclosed(s.name(p)+":\n", s.locateLogs(p, p.Result.hang()), "")
+		return enclosed(s.name(p)+":\n", s.locateLogs(p, p.Result.lastFacts()), "")
 	})...)
 }
 
@@ -172,7 +172,7 @@ func (s *sweep) queued(p sweepPoint) bool {
 // first of them, since the points are in the order of their values.
 func (s *sweep) lightestLike(p sweepPoint) sweepPoint {
 	unlessPressure := func(flag string, value float64) string {
-		return when(sweepable[flag].sets != thePressure, textfmt.Exact(value))
+		return textfmt.If(sweepable[flag].sets != thePressure, "%s", textfmt.Exact(value))
 	}
 	alike := func(q sweepPoint) bool { return slices.Equal(s.each(q, unlessPressure), s.each(p, unlessPressure)) }
 	return s.Points[slices.IndexFunc(s.Points, alike)]
@@ -228,7 +228,7 @@ func (s *sweep) csv(w io.Writer) error {
 			[]string{textfmt.Exact(p.Value), r.verdict(), strconv.Itoa(len(r.Runs)), strconv.Itoa(r.behindRuns()), strconv.Itoa(busy)},
 			r.intervalCells(first),
 			[]string{strconv.Itoa(t.Clients * t.Inflight), strconv.Itoa(t.LoweredFrom), t.setting().String()},
-			r.intervalCells(last), []string{t.PeakLimit, when(r.LightLoad != nil, csvNote)}, s.each(p, exact)[1:]))
+			r.intervalCells(last), []string{t.PeakLimit, textfmt.If(r.LightLoad != nil, "%s", csvNote)}, s.each(p, exact)[1:]))
 	}
 	return csv.NewWriter(w).WriteAll(rows)
 }
@@ -251,5 +251,5 @@ func (r *Result) intervalCells(quantities []quantity) (cells []string) {
 // inBusyRows continues "The machine was busy", unless it was so in all rows.
 func (s *sweep) inBusyRows() string {
 	wasIdle := func(r *Result) bool { runs, _ := r.busyRuns(); return runs == 0 }
-	return when(slices.ContainsFunc(s.results(), wasIdle), " in the rows that say so")
+	return textfmt.If(slices.ContainsFunc(s.results(), wasIdle), " in the rows that say so")
 }

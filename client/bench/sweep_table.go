@@ -25,7 +25,7 @@ func (s *sweep) section() section {
 
 // valueHeadings names the columns of the swept flags.
 func (s *sweep) valueHeadings() []string {
-	return lists.Map(s.flags(), func(flag string) string { return ">" + capitalized(sweepable[flag].label()) })
+	return lists.Map(s.flags(), func(flag string) string { return ">" + textfmt.Capitalized(sweepable[flag].label()) })
 }
 
 func (s *sweep) valueCells(p sweepPoint) []string {
@@ -37,7 +37,7 @@ func (s *sweep) figures() section {
 	results := s.results()
 	reported := toReport(results...)
 	t := section{
-		Title: capitalized(reported.lead + when(s.searched(), "peak ") + "throughput and latency"),
+		Title: textfmt.Capitalized(reported.lead + textfmt.If(s.searched(), "peak ") + "throughput and latency"),
 		Rows:  make([][]string, len(s.Points)), narrow: true,
 	}
 	add := func(heading string, cell func(sweepPoint) string) {
@@ -66,16 +66,16 @@ func (s *sweep) figures() section {
 	hasTwoLoads := reported == &underLightLoad
 	hasFullP99 := hasTwoLoads && slices.ContainsFunc(columns, isUnderFullLoad)
 	queueing := results[0].Settings.queueRemark(!hasTwoLoads)
-	t.Advice = cmp.Or(when(hasTwoLoads && (lacking != nil || hasFullP99), longerLightAdvice(results...)), queueing.advice)
+	t.Advice = cmp.Or(textfmt.If(hasTwoLoads && (lacking != nil || hasFullP99), "%s", longerLightAdvice(results...)), queueing.advice)
 	t.Remark = paragraphs(
 		reported.note,
-		when(hasFullP99, fullP99Note),
+		textfmt.If(hasFullP99, "%s", fullP99Note),
 		tooFewFor(lacking),
-		when(hasTwoLoads, csvNote),
+		textfmt.If(hasTwoLoads, "%s", csvNote),
 		queueing.fact,
-		when(len(having(s.Points, reported.figures[0])) < len(s.Points), "A row without figures has its reason below."),
-		when(slices.ContainsFunc(results, func(r *Result) bool { return r.Settings.Reads != "" }), readsRemark),
-		when(slices.ContainsFunc(results, func(r *Result) bool { return r.verdict() == Pass }), passNote))
+		textfmt.If(len(having(s.Points, reported.figures[0])) < len(s.Points), "A row without figures has its reason below."),
+		textfmt.If(slices.ContainsFunc(results, func(r *Result) bool { return r.Settings.Reads != "" }), "%s", readsRemark),
+		textfmt.If(slices.ContainsFunc(results, func(r *Result) bool { return r.verdict() == Pass }), "%s", passNote))
 	return t.withoutEmptyColumns()
 }
 
@@ -84,7 +84,7 @@ func (s *sweep) loadHeading() string {
 	if slices.ContainsFunc(s.flags(), func(flag string) bool { return sweepable[flag].sets == thePressure }) {
 		return ""
 	}
-	return cmp.Or(when(s.Points[0].Result.Settings.TargetPerS > 0, ">Load (operations/s)"), ">Load (in flight)")
+	return cmp.Or(textfmt.If(s.Points[0].Result.Settings.TargetPerS > 0, ">Load (operations/s)"), ">Load (in flight)")
 }
 
 func loadCell(p sweepPoint) string {
@@ -119,12 +119,14 @@ func isUnderFullLoad(q quantity) bool { return q.name == fullLatency(q.statistic
 
 // latencyHeading names a latency, and its load if the sweep has two.
 func latencyHeading(q quantity, reported *reportedLatencies) string {
-	load := cmp.Or(when(isUnderFullLoad(q), " (full load)"), " (light load)")
-	return q.statistic.heading() + " latency" + when(reported == &underLightLoad, load)
+	load := cmp.Or(textfmt.If(isUnderFullLoad(q), " (full load)"), " (light load)")
+	return q.statistic.heading() + " latency" + textfmt.If(reported == &underLightLoad, "%s", load)
 }
 
 // throughputCell returns the throughput of a point. "at least" would be too wide.
 func throughputCell(p sweepPoint) string {
 	r := p.Result
-	return cell(r.median(throughputFigure), func(v float64) string { return when(r.isLowerBound(throughputFigure), "≥") + textfmt.Rate(v) })
+	return cell(r.median(throughputFigure), func(v float64) string {
+		return textfmt.If(r.isLowerBound(throughputFigure), "≥") + textfmt.Rate(v)
+	})
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/olekukonko/tablewriter/pkg/twwarp"
 
 	"paxbank/client/support/grid"
+	"paxbank/client/support/textfmt"
 )
 
 // screen is a writer that lays out tables itself, for its width.
@@ -39,7 +40,7 @@ func wrapped(header []string) (names []string) {
 	for _, h := range header {
 		name, right := strings.CutPrefix(h, ">")
 		lines, _ := twwarp.WrapString(name, figureWidth)
-		names = append(names, when(right, ">")+strings.Join(lines, "\n"))
+		names = append(names, textfmt.If(right, ">")+strings.Join(lines, "\n"))
 	}
 	return names
 }

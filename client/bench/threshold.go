@@ -51,13 +51,13 @@ func thresholdRows(all []threshold) (rows [][]string) {
 
 // gotText returns the figure, and for a latency the number of its operations.
 func (t *threshold) gotText() string {
-	return t.Got + when(t.Operations > 0, " (from "+textfmt.Thousands(t.Operations)+" operations)")
+	return t.Got + textfmt.If(t.Operations > 0, "%s", " (from "+textfmt.Thousands(t.Operations)+" operations)")
 }
 
 func (r *Result) thresholdSection() section {
 	inverted := slices.ContainsFunc(r.Thresholds, func(t threshold) bool { return t.inverted && t.Verdict == Fail })
 	s := section{Title: "Thresholds", Header: thresholdHeader, Rows: thresholdRows(r.Thresholds), Advice: thresholdAdvice(r.Thresholds)}
-	s.add(r.arrivalsRemark(), remark{advice: when(inverted, "A threshold says what must hold. To limit a latency, write <=, as in 'p99 <=500ms'.")})
+	s.add(r.arrivalsRemark(), remark{advice: textfmt.If(inverted, "A threshold says what must hold. To limit a latency, write <=, as in 'p99 <=500ms'.")})
 	return s
 }
 
@@ -158,7 +158,7 @@ func (r *Result) checkThresholds(all []testset.Expectation) {
 		}
 		t.Verdict = verdictOf[e.Decide(got)]
 		if t.Verdict == Unknown && !r.withoutFault() {
-			t.reason = cmp.Or(when(got.Measured, "its figure is only a bound"), "nothing measured")
+			t.reason = cmp.Or(textfmt.If(got.Measured, "its figure is only a bound"), "nothing measured")
 		}
 		r.Thresholds = append(r.Thresholds, r.unlessBusy(t))
 	}

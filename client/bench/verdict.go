@@ -121,7 +121,7 @@ func (r *recorder) serviceAndQueue() (shortest, queued time.Duration) {
 }
 
 // killed reports whether processes were killed during the run, which loses their CPU times.
-func (m *measurement) killed() bool { return m.nemesis.killer != nil && len(m.nemesis.events) > 0 }
+func (m *measurement) killed() bool { return m.nemesis.kills != nil && len(m.nemesis.events) > 0 }
 
 func (r *Run) setVerdict(a *audit, uniform bool) {
 	all := r.Counts.definite() + r.Counts.Unknown

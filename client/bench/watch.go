@@ -7,6 +7,8 @@ import (
 
 	"paxbank/client/nodes/launch"
 	"paxbank/client/nodes/readiness"
+	"paxbank/client/nodes/running"
+	"paxbank/client/report"
 )
 
 // The context of a benchmark ends when the user interrupts it, and when a launch.Watch finds a crash or a full disk.
@@ -33,7 +35,7 @@ func whyEnded(ctx context.Context) (exitCode int, err error) {
 
 // awaitCause gives the watch the time to explain why the bank has not answered. If it can, ctx has ended afterwards.
 func (s *setup) awaitCause(ctx context.Context) {
-	if s.processes != nil {
+	if s.nodes.Processes != nil {
 		s.env.watch.CheckDisk()
 		readiness.Pause(ctx, crashGrace)
 	}
@@ -43,6 +45,7 @@ func (s *setup) awaitCause(ctx context.Context) {
 func crashedRun(crash *launch.CrashError) *Run {
 	return &Run{
 		Verdict: Fail, Crashed: map[string]string{crash.Node: crash.Reason}, Problems: []string{crash.Error()},
+		Crash:        report.CrashText(running.CrashOf(crash.Exit)),
 		CountsByKind: map[string]Counts{}, record: newRecorder(0),
 	}
 }

@@ -142,7 +142,7 @@ func (c *benchCommand) chooseBank(d *cli, env *bench.Env) error {
 // measureNodes runs a checked benchmark, and says where its results are.
 func (c *benchCommand) measureNodes(ctx context.Context, d *cli, env bench.Env) (code int, err error) {
 	env.Dir = c.dir
-	env.Progress, env.Processes = longProgress(d), d.setProcesses
+	env.Progress, env.Processes, env.Facts = longProgress(d), d.setProcesses, d.facts()
 	if c.Save != "" {
 		env.Passed = c.save
 	}

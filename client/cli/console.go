@@ -10,6 +10,7 @@ import (
 	"paxbank/client/input/setting"
 	"paxbank/client/judge/result"
 	"paxbank/client/nodes/launch"
+	"paxbank/client/support/textfmt"
 	"paxbank/internal/yamlfile"
 )
 
@@ -49,8 +50,8 @@ func (d *cli) modelPlan(path, dir string, description *transcript.Console, cours
 func (f *harnessFlags) checkConsole(file string, step bool) error {
 	rules := f.given().Without(setting.Usual)
 	forNodesOnly := rules.Without(rules.For(setting.Console)).Args()
-	other := cmp.Or(when(f.Attach, "--attach"), when(f.NodeCmd != "", "--node-cmd"), when(f.Server, "--server"), when(f.TLS != "", "--tls"),
-		when(step, "--step"), when(f.Listen == launch.ListenUnix, "--listen"), cmp.Or(forNodesOnly...))
+	other := cmp.Or(textfmt.If(f.Attach, "--attach"), textfmt.If(f.NodeCmd != "", "--node-cmd"), textfmt.If(f.Server, "--server"), textfmt.If(f.TLS != "", "--tls"),
+		textfmt.If(step, "--step"), textfmt.If(f.Listen == launch.ListenUnix, "--listen"), cmp.Or(forNodesOnly...))
 	if file != "" && other != "" {
 		return usage("--console and %s exclude each other: the program runs the test set and its nodes itself", other)
 	}
@@ -72,6 +73,7 @@ func (f *harnessFlags) console(d *cli, file string, plans []*plan.Plan) (harness
 		return impl, err
 	}
 	if impl.Sandbox != nil {
+		showCompilers(&impl)
 		if err := impl.Sandbox.Check(impl.OwnNetwork()); err != nil {
 			return impl, &exitError{result.ExitNodes, err}
 		}

@@ -102,6 +102,7 @@ func (c *doctorCommand) options(d *cli) (o doctor.Options, err error) {
 	o.Command, o.WorkDir, o.Attach, o.Access = impl.Command, impl.WorkDir, impl.Attach, impl.Access
 	o.Steps, o.Program = stepsDir(), invoked.Command()
 	o.Progress, o.Processes = ticking(progressTo(d.stderr)), d.setProcesses
+	o.Facts = d.facts()
 	o.Notice = func(text string) {
 		o.Progress("")
 		d.note("%s", text)

@@ -15,6 +15,7 @@ import (
 	"paxbank/client/judge/oracle"
 	"paxbank/client/judge/result"
 	"paxbank/client/report"
+	"paxbank/client/support/textfmt"
 )
 
 // expectCommand is `client expect`.
@@ -62,8 +63,8 @@ func (c *expectCommand) run(d *cli) (int, error) {
 }
 
 func (c *expectCommand) checkFlags() error {
-	ofUpdate := cmp.Or(when(c.AllRows, "--all-rows"), when(c.Expected != "", "--expected"), when(c.DryRun, "--dry-run"),
-		when(c.Points != nil, "--points"), when(c.NewBank, "--new-bank"))
+	ofUpdate := cmp.Or(textfmt.If(c.AllRows, "--all-rows"), textfmt.If(c.Expected != "", "--expected"), textfmt.If(c.DryRun, "--dry-run"),
+		textfmt.If(c.Points != nil, "--points"), textfmt.If(c.NewBank, "--new-bank"))
 	switch {
 	case c.Update && c.Why:
 		return usage("--why prints the reasons, and --update writes the expected file: give one of them")

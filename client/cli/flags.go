@@ -174,6 +174,7 @@ func (f *harnessFlags) implementation(d *cli, plans []*plan.Plan) (harness.Imple
 	if impl.Sandbox, err = f.policy(d, plans, f.Results, impl.WorkDir); err != nil || impl.Sandbox == nil {
 		return impl, err
 	}
+	showCompilers(&impl)
 	launch.ShowProgram(impl.Sandbox, impl.Command)
 	if err := impl.Sandbox.Check(impl.OwnNetwork()); err != nil {
 		return impl, &exitError{result.ExitNodes, err}
@@ -226,14 +227,6 @@ func option(flag, value string) []string {
 		return nil
 	}
 	return []string{flag, value}
-}
-
-// when returns the name of a flag if it is given, and otherwise "".
-func when(given bool, flag string) string {
-	if given {
-		return flag
-	}
-	return ""
 }
 
 // given returns the rules that the command line has chosen. The parser fills in the deadline if it has not.

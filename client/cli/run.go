@@ -58,9 +58,6 @@ type execution struct {
 	began time.Time
 	// skipped are the sentences of printSkipped so far.
 	skipped []string
-
-	// shownCrashes has the exceptions that the user has seen. The nodes may crash at the same time.
-	shownCrashes sync.Map
 }
 
 // testSets returns those of the command line, or else that of the environment.
@@ -151,7 +148,9 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, f *testFile, impl harn
 		o.Log = func(line string) { fmt.Fprintln(d.stderr, line) }
 		o.Progress = nowAndThen(d.stderr) // a line that is drawn again would run into those of the log
 	}
-	o.Stalled, o.Crashed = x.showStall, x.showCrash
+	if !c.Quiet || canRedraw(d.stderr) { // like the progress
+		o.Facts = d.facts()
+	}
 	o.After, o.EndsAtFailure = x.after, c.Watch || c.FailFast
 	o.AsksNodes = c.prints("timeline")
 	o.Overlap = !c.NoOverlap && !o.AsksNodes && !c.Verbose

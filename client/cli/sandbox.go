@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -12,10 +13,12 @@ import (
 
 	"golang.org/x/term"
 
+	"paxbank/client/harness"
 	"paxbank/client/input/plan"
 	"paxbank/client/judge/result"
 	"paxbank/client/nodes/launch"
 	"paxbank/client/support/sandbox"
+	"paxbank/client/support/toolchain"
 )
 
 // sandboxFlags determine what the nodes that the client starts can access.
@@ -81,6 +84,15 @@ func (f *sandboxFlags) policy(d *cli, plans []*plan.Plan, results, workDir strin
 		d.note("%s", notice)
 	}
 	return p, nil
+}
+
+// showCompilers lets the sandbox of a user's own bank have the shell's compilers and interpreters, as grading does. The
+// project has no say in which they are. The system's packages stay, and those in a home directory do not.
+func showCompilers(impl *harness.Implementation) {
+	if impl.Name != "" {
+		const neutralDir = string(filepath.Separator)
+		toolchain.Find(context.Background(), neutralDir).Access(nil, sandbox.Prefixes()).Show(impl.Sandbox)
+	}
 }
 
 // isolated is implemented by commands that may need a private network for themselves and

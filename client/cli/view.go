@@ -19,7 +19,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"paxbank/client/bench"
+	"paxbank/client/grade/gradebook"
 	"paxbank/client/harness"
 	"paxbank/client/harness/regrade"
 	"paxbank/client/input/plan"
@@ -32,7 +32,7 @@ import (
 
 // viewCommand is `client view`.
 type viewCommand struct {
-	Run     string `arg:"" optional:"" name:"run_dir" placeholder:"RUN_DIR" help:"Run directory, such as results/course/latest. Default: the newest run."`
+	Run     string `arg:"" optional:"" name:"run_dir" placeholder:"RUN_DIR" help:"Run directory, such as results/course/latest. Default: the newest run or class."`
 	Results string `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Where to look for the newest run (default: results)."`
 	Listen  string `default:"127.0.0.1:0" placeholder:"ADDRESS" help:"Address to serve the report at. Only loopback addresses are allowed (default: any free port)."`
 	Export  string `placeholder:"FILE" help:"Write the traces for ui.perfetto.dev and chrome://tracing to FILE instead; - is stdout."`
@@ -79,11 +79,16 @@ func (c *viewCommand) run(d *cli) (int, error) {
 }
 
 // reportOf returns the report of a run as one page. A run with a history is checked again, and
-// its diagrams are complete. Of others, such as a graded submission, it is report.html.
+// its diagrams are complete. Of others, such as a graded submission, it is report.html, and of a class its page.
 func reportOf(dir string) (page []byte, notes []string, err error) {
+	const maxPage = 64 << 20
+	if isClass(dir) {
+		page, err = plan.ReadFile(filepath.Join(dir, gradebook.ClassPageFile), maxPage)
+		return page, nil, err
+	}
+
 	r, err := regrade.Open(dir, "")
 	if err != nil {
-		const maxPage = 64 << 20
 		stored, readErr := plan.ReadFile(filepath.Join(dir, report.HTMLFile), maxPage)
 		if _, statErr := os.Stat(filepath.Join(dir, record.HistoryFile)); readErr == nil && errors.Is(statErr, fs.ErrNotExist) {
 			return stored, nil, nil
@@ -183,25 +188,6 @@ func servePage(ctx context.Context, l net.Listener, paths secretPaths, page []by
 		return err
 	}
 	return nil
-}
-
-// serveLinked serves a file that the page of a benchmark links to. No path and no link leads out of dir.
-func serveLinked(w http.ResponseWriter, r *http.Request, dir, name string) {
-	if !bench.HasResult(dir) || !bench.IsLinked(name) {
-		http.NotFound(w, r)
-		return
-	}
-	file, err := os.OpenInRoot(dir, name)
-	if err != nil {
-		http.NotFound(w, r)
-		return
-	}
-	defer file.Close()
-
-	if extension := filepath.Ext(name); extension == ".csv" || extension == ".md" { // a browser would only download them
-		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-	}
-	http.ServeContent(w, r, name, time.Time{}, file)
 }
 
 // browser returns the command that opens an address in the user's browser, or "" if there is no

@@ -9,13 +9,15 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/grade/gradebook"
 	"paxbank/client/harness"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/report"
+	"paxbank/client/support/lists"
 )
 
-// newestRun returns the run directory below results that was started last. It passes over
+// newestRun returns the run directory below results that was started last, or a class that was graded since. It passes over
 // directories without a run, such as those of doctor.
 func newestRun(results string) (string, error) {
 	var started []string
@@ -26,14 +28,14 @@ func newestRun(results string) (string, error) {
 		if byName := cmp.Compare(filepath.Base(b), filepath.Base(a)); byName != 0 {
 			return byName
 		}
-		first, _ := writtenAt(a) // the test sets of one command have the same time
-		second, _ := writtenAt(b)
-		return second.Compare(first)
+		return compareWritten(b, a) // the test sets of one command have the same time
 	})
-	for _, dir := range started {
-		if run := runIn(dir); run != "" {
-			return run, nil
-		}
+	candidates := lists.Filtered(subdirectories(filepath.Join(results, "class")), isClass)
+	if i := slices.IndexFunc(started, func(dir string) bool { return runIn(dir) != "" }); i >= 0 {
+		candidates = append(candidates, runIn(started[i]))
+	}
+	if candidates != nil {
+		return slices.MaxFunc(candidates, compareWritten), nil
 	}
 	return "", fmt.Errorf("no run in %s: run a test set first, or name a run directory", results)
 }
@@ -67,23 +69,27 @@ func runIn(dir string) string {
 	if len(runs) == 0 || !exists(filepath.Join(runs[0], record.HistoryFile)) {
 		return ""
 	}
-	slices.SortStableFunc(runs, func(a, b string) int {
-		first, _ := writtenAt(a)
-		second, _ := writtenAt(b)
-		return cmp.Or(second.Compare(first), cmp.Compare(b, a))
-	})
+	slices.SortStableFunc(runs, func(a, b string) int { return cmp.Or(compareWritten(b, a), cmp.Compare(b, a)) })
 	return runs[max(0, slices.IndexFunc(runs, didNotPass))]
 }
 
 // writtenAt returns when the record or the report in a directory was written, if it has one.
 func writtenAt(dir string) (time.Time, bool) {
-	for _, name := range []string{record.HistoryFile, report.HTMLFile} {
+	for _, name := range []string{record.HistoryFile, report.HTMLFile, gradebook.ClassPageFile} {
 		if info, err := os.Stat(filepath.Join(dir, name)); err == nil {
 			return info.ModTime(), true
 		}
 	}
 	return time.Time{}, false
 }
+
+func compareWritten(a, b string) int {
+	first, _ := writtenAt(a)
+	second, _ := writtenAt(b)
+	return first.Compare(second)
+}
+
+func isClass(dir string) bool { return exists(filepath.Join(dir, gradebook.ClassPageFile)) }
 
 func didNotPass(run string) bool {
 	data, err := os.ReadFile(filepath.Join(run, report.SummaryFile))

@@ -12,6 +12,7 @@ import (
 	"paxbank/client/judge/result"
 	"paxbank/client/report"
 	"paxbank/client/support/shell"
+	"paxbank/client/support/textfmt"
 )
 
 // watchFlag is the flag of client run that repeats it after every change.
@@ -26,8 +27,8 @@ const watchDir = "watch"
 
 // watch runs the command again after every change, until the user ends it.
 func (c *runCommand) watch(d *cli) (int, error) {
-	other := cmp.Or(when(c.Step, "--step"), when(c.JSON, "--json"), when(c.Repeat != nil, "--repeat"), when(c.Failed, "--failed"),
-		when(c.Attach, "--attach"), when(c.contained(), "--sandbox"))
+	other := cmp.Or(textfmt.If(c.Step, "--step"), textfmt.If(c.JSON, "--json"), textfmt.If(c.Repeat != nil, "--repeat"), textfmt.If(c.Failed, "--failed"),
+		textfmt.If(c.Attach, "--attach"), textfmt.If(c.contained(), "--sandbox"))
 	if other != "" {
 		return result.ExitUsage, usage("--watch and %s exclude each other", other)
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"paxbank/client/grade/disk"
-	"paxbank/client/grade/toolchain"
+	"paxbank/client/support/toolchain"
 )
 
 // compilers are those that the sandboxes of a class get.

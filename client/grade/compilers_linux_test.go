@@ -9,8 +9,8 @@ import (
 
 	"paxbank/client/grade/gradetest"
 	"paxbank/client/grade/score"
-	"paxbank/client/grade/toolchain"
 	"paxbank/client/support/sandbox"
+	"paxbank/client/support/toolchain"
 	"paxbank/internal/testenv"
 )
 

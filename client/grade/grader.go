@@ -22,7 +22,6 @@ import (
 	"paxbank/client/grade/score"
 	"paxbank/client/grade/store"
 	"paxbank/client/grade/suite"
-	"paxbank/client/grade/toolchain"
 	"paxbank/client/grade/worker"
 	"paxbank/client/nodes/launch"
 	"paxbank/client/support/escape"
@@ -30,6 +29,7 @@ import (
 	"paxbank/client/support/procgroup"
 	"paxbank/client/support/sandbox"
 	"paxbank/client/support/textfmt"
+	"paxbank/client/support/toolchain"
 	"paxbank/client/support/userfile"
 )
 

@@ -19,10 +19,10 @@ import (
 	"paxbank/client/grade/score"
 	"paxbank/client/grade/store"
 	"paxbank/client/grade/suite"
-	"paxbank/client/grade/toolchain"
 	"paxbank/client/grade/worker"
 	"paxbank/client/judge/result"
 	"paxbank/client/support/sandbox"
+	"paxbank/client/support/toolchain"
 	"paxbank/internal/testenv"
 )
 

@@ -17,6 +17,7 @@ import (
 	"paxbank/client/grade/suite"
 	"paxbank/client/grade/worker"
 	"paxbank/client/record"
+	"paxbank/client/support/sandbox"
 	"paxbank/client/support/textfmt"
 )
 
@@ -124,7 +125,7 @@ func (r *runner) majority(ctx context.Context, logs string, without []string) (*
 	j := r.job(&r.class.Suite.Sections[replicated], dir, without)
 	j.Majority = true
 	r.work.copy.Apply(j.Policy)
-	if j.Scratch, err = disk.MakeScratch(r.work.temp, "majority-"); err != nil {
+	if j.Scratch, err = sandbox.MakeScratch(r.work.temp, "majority-"); err != nil {
 		return nil, err
 	}
 	defer disk.RemoveAll(j.Scratch) // if this fails, the scratch directory is removed later

@@ -18,6 +18,7 @@ import (
 	"paxbank/client/grade/worker"
 	"paxbank/client/input/course"
 	"paxbank/client/nodes/launch"
+	"paxbank/client/support/sandbox"
 )
 
 // runner is the third stage: it runs sections on a built copy, and fills in their attempts.
@@ -147,7 +148,7 @@ func (r *runner) makeRoom(j *worker.Job) (err error) {
 	if err := errors.Join(disk.RemoveAll(j.Dir), disk.MakePrivateDir(j.Dir)); err != nil {
 		return err
 	}
-	if j.Scratch, err = disk.MakeScratch(r.work.temp, "run-"); err != nil {
+	if j.Scratch, err = sandbox.MakeScratch(r.work.temp, "run-"); err != nil {
 		return err
 	}
 	if j.Commands.Console != "" { // such programs write files beside their own

@@ -34,7 +34,7 @@ type built struct {
 // newWorkspace returns the workspace of a source. Nothing is copied yet. again builds anew what has been built before.
 // The caller must remove it.
 func (g *grader) newWorkspace(src *source, again bool) (*workspace, error) {
-	temp, err := disk.MakeScratch(g.scratch, "s")
+	temp, err := sandbox.MakeScratch(g.scratch, "s")
 	if err != nil {
 		return nil, err
 	}

@@ -11,15 +11,8 @@ import (
 // This file decides which sets may run ahead, and whether to trust their results. A set runs ahead if it starts on an
 // additional copy of the bank while an earlier set still runs: set 4 may run while set 3 waits for an election.
 
-const (
-	// maxSetsAhead limits how far a set may be ahead of the set that is reported next.
-	maxSetsAhead = 16
-	// maxRunningWithMidflight keeps a mid-flight set from starting while that many sets run. Such a set injects
-	// its faults while a transfer is in progress, and on a loaded machine they miss that moment.
-	maxRunningWithMidflight = 3
-	// smallSetCommands is the number of commands up to which the throughput of a set says nothing about a bank.
-	smallSetCommands = 100
-)
+// smallSetCommands is the number of commands up to which the throughput of a set says nothing about a bank.
+const smallSetCommands = 100
 
 // mayRunAhead reports whether later sets may run on additional copies of the bank while an earlier set still runs. The
 // options must ask for that and allow repeats, the plan must have more than two sets, and paxbank must start the nodes

@@ -67,7 +67,7 @@ func newOverlapRun(t *testing.T) *overlapRun {
 	arrived, arrive := context.WithCancel(t.Context())
 	released, release := context.WithCancel(t.Context())
 	r := &overlapRun{t: t, plan: fourSets(t), release: release, spoil: func(*record.Set, int) {}}
-	r.Options = Options{Dir: t.TempDir(), Overlap: true, Rules: setting.Rules{Deadline: time.Minute}, contention: func() float64 { return 1 }, copies: func(nodeProcesses) int { return 1 }}
+	r.Options = Options{Dir: t.TempDir(), Overlap: true, Rules: setting.Rules{Deadline: time.Minute}, Host: slowedBy(1)}
 	r.Command = []string{"sh", "-c", `echo born; exec "$@"`, "sh", testenv.Program(t, "server"), "--id", "{id}", "--listen", "{listen}", "--data", "{data}"}
 	r.Restore = func(set *record.Set) record.Set {
 		if set.Skipped {
@@ -165,7 +165,7 @@ func TestOverlapKeepsTheOrder(t *testing.T) {
 func TestBankThatStartsOnlyOnce(t *testing.T) {
 	r := newOverlapRun(t)
 	r.Command[2] = `case "$*" in */data-2/*) echo taken; exit 1;; esac; ` + r.Command[2]
-	r.contention = func() float64 {
+	r.Host.(*testHost).contention = func() float64 {
 		r.release()
 		return 1
 	}

@@ -7,116 +7,85 @@ import (
 	"time"
 
 	"paxbank/client/console/operator"
-	"paxbank/client/console/transcript"
 	"paxbank/client/console/trust"
-	"paxbank/client/input/plan"
+	"paxbank/client/harness/schedule"
 )
 
-// consoleAhead saves time when sets are run through a console, which is the client program of a student's project.
-// While set 1 runs on the first copy of the project, sets 2 and 3 can run ahead, each on an extra copy with its own
-// network and files. consoleAhead chooses these sets, and cleans up after the ones whose results are never used.
-//
-// Only the goroutine that reports the sets in their order may call its methods.
-type consoleAhead struct {
-	plan        *plan.Plan
-	description *transcript.Console // says what to type into the console, and how to read its output
-	logDir      string              // of the first copy
-	setJudge    *setJudge
-	results     *resultStore
-	copies      *consoleCopies // creates the extra copies
+// This file lets the later sets of a console run ahead, each on a new copy of the project with its own network and
+// files, and cleans up after those whose results are never used.
 
-	// queue runs the sets. While none are to run ahead, it is an empty queue that was never started.
-	queue *aheadQueue
-	// lastDropped is when dropOutdatedSets was last called.
-	lastDropped time.Time
+// maxConsoleCopies limits how many copies of a project run ahead at a time.
+const maxConsoleCopies = 10
+
+// consoleResult is the result of a set that has run in the pool.
+type consoleResult struct {
+	set    *consoleSet // nil if the program did not start
+	logDir string
+	// isComplete says that the set ran to its end, and was not cancelled.
+	isComplete bool
 }
 
-func newConsoleAhead(parts *sharedParts, copies *consoleCopies) *consoleAhead {
-	return &consoleAhead{
-		plan:        parts.plan,
-		description: parts.options.Console,
-		logDir:      firstBankDirs(parts.options.Scratch).logs,
-		setJudge:    parts.setJudge,
-		results:     parts.results,
-		copies:      copies,
-		queue:       &aheadQueue{},
+// runLaterSetsAhead lets the sets after a position run ahead, unless copies cannot run side by side. It first discards
+// the sets that were started before paxbank's latest discovery about how to operate the program, such as that it needs
+// a pause after its start.
+func (s *consoleSource) runLaterSetsAhead(ctx context.Context, position int) {
+	known := s.operator.Known()
+	if isOutdated := s.pool.Load() != nil && known.Version != s.poolVersion; isOutdated {
+		s.dropOutdatedSets()
 	}
+
+	if s.pool.Load() == nil && known.Copies != trust.InTurn && s.load.mode != repeatingAlone {
+		copier := &consoleCopier{s.copies, s.operator.CopyForAnotherSet()}
+		s.pool.Store(startPool(ctx, position, s.scheduleRules(), copier, s.output))
+		s.poolVersion = known.Version
+	}
+	s.pool.Load().reach(position)
 }
 
-// startAfter lets the sets after a position in the plan run ahead. op operates the console, and the extra copies are
-// started in the way that op has found to work. Sets that measure speed or inject faults during a transfer (Midflight)
-// are left out. It does nothing if it has begun already, or copies cannot run side by side.
-func (a *consoleAhead) startAfter(ctx context.Context, position int, op *operator.Operator) {
-	onlyOneCopyAtATime := op.Known().Copies == trust.InTurn
-	if a.queue.wasStarted() || onlyOneCopyAtATime {
-		return
+func (s *consoleSource) scheduleRules() schedule.Rules {
+	rules := schedule.Rules{Room: maxConsoleCopies, Processors: s.options.Host.Processors(), EndsAtFailure: s.options.EndsAtFailure}
+	for position := range s.plan.Sets {
+		alone := consoleMeasuresSpeed(s.plan, s.options.Console, position)
+		rules.Sets = append(rules.Sets, schedule.Set{Alone: alone, Unsupported: !s.canExecute(&s.plan.Sets[position])})
 	}
+	return rules
+}
 
-	var positions []int
-	for later := position + 1; later < len(a.plan.Sets); later++ {
-		consoleCanRunIt := !a.plan.Sets[later].Midflight()
-		if consoleCanRunIt && !consoleMeasuresSpeed(a.plan, a.description, later) {
-			positions = append(positions, later)
+// dropOutdatedSets stops all sets that run ahead. Those that are worth it are stored as results that give no points. The
+// logs of the others are deleted, because these sets will run again.
+func (s *consoleSource) dropOutdatedSets() {
+	for _, ranAhead := range s.pool.Swap(nil).close() {
+		if s.isWorthStoring(ranAhead) {
+			s.storeAheadUncounted(ranAhead.result, discardedBeforeCalibration)
 		}
+		_ = os.RemoveAll(ranAhead.result.logDir) // what is left belongs to no verdict
 	}
-
-	opSnapshot := op.CopyForAnotherSet() // keeps what op knows now, for isOutdated to compare
-	a.queue = startAheadQueue(ctx, positions, a.copies, opSnapshot, a.setJudge)
+	s.lastDropped = time.Now()
 }
 
-// isOutdated reports whether the sets that run ahead were started in a way that is now known to be wrong. op, which
-// types into the console, learns during the run how to do so: for example, that the console needs a pause after its
-// start. Sets that were started before such a discovery must run again.
-func (a *consoleAhead) isOutdated(op *operator.Operator) bool {
-	if !a.queue.wasStarted() {
-		return false
-	}
-
-	versionAtStart := a.queue.operator.Known().Version // each discovery changes the version
-	return op.Known().Version != versionAtStart
-}
-
-// dropOutdatedSets stops all sets that run ahead, and empties the queue, after isOutdated has returned true. For each
-// set that is worth storing, it calls storeUncounted, which moves its logs away and saves its result as one that gives
-// no points. It deletes the logs of the others, because these sets will run again.
-func (a *consoleAhead) dropOutdatedSets(storeUncounted func(*aheadSet, discardReason)) {
-	for _, set := range a.queue.stop() {
-		if a.isWorthStoring(set) {
-			storeUncounted(set, discardedBeforeCalibration) // it ran before paxbank knew how to operate the console
-		}
-		_ = os.RemoveAll(set.logDir) // what is left belongs to no verdict
-	}
-
-	a.queue = &aheadQueue{}
-	a.lastDropped = time.Now()
-}
-
-// keepLeftOverSets handles the sets that were still in the queue when the run ended. For each one that is worth
-// storing, it calls storeUncounted, which moves its logs away and saves its result as one that gives no points. The
-// others will not run again, so it keeps what they have printed, with the logs of the first copy.
-func (a *consoleAhead) keepLeftOverSets(sets []*aheadSet, storeUncounted func(*aheadSet, discardReason)) (err error) {
-	for _, set := range sets {
-		if a.isWorthStoring(set) {
-			storeUncounted(set, discardedAtEarlyEnd)
+// keepLeftOverSets handles the sets that the loop had not taken when the run ended. Those that are worth it are stored as
+// results that give no points. The others will not run again, so their output is kept with the logs of the first copy.
+func (s *consoleSource) keepLeftOverSets(left []*execution[consoleResult]) (err error) {
+	for _, ranAhead := range left {
+		if s.isWorthStoring(ranAhead) {
+			s.storeAheadUncounted(ranAhead.result, discardedAtEarlyEnd)
 		} else {
-			_, moveErr := operator.MoveLogs(set.logDir, a.logDir)
+			_, moveErr := operator.MoveLogs(ranAhead.result.logDir, s.program.dirs.logs)
 			err = errors.Join(err, moveErr)
 		}
-		err = errors.Join(err, os.RemoveAll(set.logDir))
+		err = errors.Join(err, os.RemoveAll(ranAhead.result.logDir))
 	}
 	return err
 }
 
-// isWorthStoring reports whether to keep the result of a set that has run ahead. It is kept if the set ran to its end,
-// and the run has no other result for that set yet.
-func (a *consoleAhead) isWorthStoring(set *aheadSet) bool {
-	reported := a.results.result.Run.Sets
-	alreadyHasResult := set.position < len(reported) && !reported[set.position].Skipped
-	return set.complete && !alreadyHasResult
+// isWorthStoring reports whether a set that has run ahead ran to its end, and the run has no other result for it yet.
+func (s *consoleSource) isWorthStoring(ranAhead *execution[consoleResult]) bool {
+	reported := s.results.result.Run.Sets
+	alreadyHasResult := ranAhead.Position < len(reported) && !reported[ranAhead.Position].Skipped
+	return ranAhead.result.isComplete && !alreadyHasResult
 }
 
-// hasRunSince reports whether any set has been running ahead at any time since a moment.
-func (a *consoleAhead) hasRunSince(moment time.Time) bool {
-	earlierQueueHasRun := a.lastDropped.After(moment) // its sets may have run until they were dropped
-	return a.queue.hasRunSince(moment) || earlierQueueHasRun
+// otherSetsRanSince reports whether any set has been running ahead at any time since a moment.
+func (s *consoleSource) otherSetsRanSince(moment time.Time) bool {
+	return s.pool.Load().hasRunSince(moment) || s.lastDropped.After(moment)
 }

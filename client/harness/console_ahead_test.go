@@ -62,7 +62,8 @@ func newShellRun(t *testing.T, functions, fields string, sets ...string) *shellR
 		t.Fatal(err)
 	}
 	r.Sandbox, r.Dir, r.Machine = &sandbox.Policy{Mode: sandbox.None, Work: r.work}, t.TempDir(), &roomyMachine{}
-	r.contention, r.delay = func() float64 { return 1 }, func(*load.Watch, time.Time) load.Delay { return load.NoDelay }
+	r.Host = slowedBy(1)
+	r.Host.(*testHost).delay = func(*load.Watch, time.Time) load.Delay { return load.NoDelay }
 	return r
 }
 
@@ -103,7 +104,7 @@ func TestConsoleSetsOverlapAndShareNothing(t *testing.T) {
 	r.overlap()
 	r.Console.Env = []string{"TESTSET={testset}"}
 	go func() {
-		for ; t.Context().Err() == nil; time.Sleep(pollInterval) {
+		for ; t.Context().Err() == nil; time.Sleep(tickInterval) {
 			log, _ := os.ReadFile(filepath.Join(r.Dir, "nodes", "ahead-1", "console.log"))
 			if strings.Contains(string(log), "n1: 12") && os.WriteFile(filepath.Join(r.Dir, "data", "files", "t.csv.go"), nil, 0o644) == nil {
 				return
@@ -194,7 +195,7 @@ func TestSetsOfAHeavyProjectRunInTurn(t *testing.T) {
 	machine := &heavyMachine{told: make(chan struct{})}
 	r.Machine = machine
 	machine.shared = true // so that every set asks its watch
-	r.delay = func(w *load.Watch, _ time.Time) load.Delay {
+	r.Host.(*testHost).delay = func(w *load.Watch, _ time.Time) load.Delay {
 		w.OnHeavy()
 		return load.NoDelay
 	}
@@ -215,7 +216,7 @@ func TestLogsOfOverlappingSetsSurviveAnInterruption(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	go func() {
 		defer interrupt()
-		for log := []byte{}; ctx.Err() == nil && !bytes.Contains(log, []byte("paying 2")); time.Sleep(pollInterval) {
+		for log := []byte{}; ctx.Err() == nil && !bytes.Contains(log, []byte("paying 2")); time.Sleep(tickInterval) {
 			log, _ = os.ReadFile(filepath.Join(r.Dir, "nodes", "ahead-1", "console.log"))
 		}
 	}()
@@ -272,7 +273,7 @@ func TestHeldUpAttemptIsNotAwaitedAndTheNextOneIs(t *testing.T) {
 	t.Parallel()
 	tried := filepath.Join(t.TempDir(), "tried")
 	r := newShellRun(t, fmt.Sprintf("pay() { [ $1$3 = 17 ] || { move $*; return; }; mkdir %s 2>/dev/null || { (sleep 3; move $*) & }; }", tried), "deadline: 1h", "(1, 2, 7)")
-	r.Machine, r.delay = &roomyMachine{shared: true}, func(*load.Watch, time.Time) load.Delay { return load.LongDelay }
+	r.Machine, r.Host.(*testHost).delay = &roomyMachine{shared: true}, func(*load.Watch, time.Time) load.Delay { return load.LongDelay }
 	if earlier := r.expect("pass").Run.Sets[0].Earlier; len(earlier) != 1 || earlier[0].Verdict != string(result.Unknown) {
 		t.Errorf("earlier tries: %+v", earlier)
 	}
@@ -283,7 +284,7 @@ func TestHeldUpSetAheadEndsAlone(t *testing.T) {
 	t.Parallel()
 	r := newShellRun(t, "pay() { [ $1$3 = 17 ] || move $*; }", "deadline: 2s", "(1, 2, 1)", "(1, 2, 7)", "(1, 2, 2)")
 	r.overlap()
-	r.Machine, r.delay = &roomyMachine{shared: true}, func(*load.Watch, time.Time) load.Delay { return load.LongDelay }
+	r.Machine, r.Host.(*testHost).delay = &roomyMachine{shared: true}, func(*load.Watch, time.Time) load.Delay { return load.LongDelay }
 	sets := r.expect("pass fail pass").Run.Sets
 	if beside := sets[2].Started < sets[1].Ended && sets[1].Started < sets[2].Ended; len(sets[1].Earlier) != heldUpLimit || beside {
 		t.Errorf("%+v", sets)
@@ -305,7 +306,7 @@ func TestReplaySkipsTheWaitOfAFailedSet(t *testing.T) {
 		}
 	}
 	r.plan.KeepState, r.Machine = true, &roomyMachine{shared: true}
-	r.delay = func(*load.Watch, time.Time) load.Delay {
+	r.Host.(*testHost).delay = func(*load.Watch, time.Time) load.Delay {
 		if _, err := os.Stat(tried); err != nil {
 			return load.NoDelay
 		}

@@ -22,9 +22,9 @@ const (
 // loadMonitor tells whether other sets or runs have held up one running copy of a student's project.
 type loadMonitor struct {
 	machine Machine // knows whether other runs are in progress
-	// watch follows the copy's processes, and measureDelay says how long they have waited for processors.
-	watch        *load.Watch
-	measureDelay func(watch *load.Watch, since time.Time) load.Delay
+	// watch follows the copy's processes, and host says how long they have waited for processors.
+	watch *load.Watch
+	host  Host
 	// otherSetsRanSince reports whether another set of this run has been running at any time since a moment.
 	otherSetsRanSince func(time.Time) bool
 
@@ -56,7 +56,7 @@ func (m *loadMonitor) interferenceSince(since time.Time, threshold load.Delay) i
 	switch {
 	case !othersRan || m.mode == repeatingAlone || !load.Measurable():
 		return ranAlone
-	case m.measureDelay(m.watch, since) >= threshold:
+	case m.host.Delay(m.watch, since) >= threshold:
 		return wasHeldUp
 	default:
 		return ranUnhindered

@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"sync"
 	"time"
 
 	"paxbank/client/console/operator"
 	"paxbank/client/input/plan"
 	"paxbank/client/judge/result"
+	"paxbank/client/record/events"
 )
 
 // consoleObserver runs sets on one copy of a student's project, by typing into the project's client program (its
@@ -26,10 +26,7 @@ type consoleObserver struct {
 	setJudge           *setJudge
 	mergedLog          *mergedLog
 	machine            Machine
-	notice             func(string) // tells the user something
-	// facts shows the copy's stalls and crashes, or holds them back. shownStalls is that of consoleFacts.
-	facts       *bankOutput
-	shownStalls *sync.Map
+	events             events.Sink
 
 	program *consoleProgram // starts and stops the copy
 	bank    *consoleBank    // remembers the balances of earlier sets
@@ -55,7 +52,7 @@ func (o *consoleObserver) observe(ctx context.Context, position int, purpose exe
 	}
 	o.program.progress.beginStep(step)
 
-	o.mergedLog.live.SetBegins(set.planned.Number)
+	o.events.Send(events.Began{Set: set.planned.Number})
 	began := time.Since(o.runStarted)
 	set.failure = o.runAndShowFacts(ctx, set)
 	set.recordException()
@@ -71,6 +68,7 @@ func (o *consoleObserver) observe(ctx context.Context, position int, purpose exe
 
 	set.interference = o.load.interferenceInPeriod()
 	o.load.beginPeriod()
+	o.setJudge.markIfInterrupted(ctx, &set.record)
 
 	// A set that runs before its turn gets its final verdict much later, so the log goes by a preliminary one.
 	o.mergedLog.addSet(o.program.nodeLogs, &set.record, &result.SetVerdict{Verdict: set.preview().Verdict})
@@ -84,17 +82,10 @@ func (o *consoleObserver) runAndShowFacts(ctx context.Context, set *consoleSet) 
 		return o.runAndRead(ctx, set)
 	}
 
-	facts := &consoleFacts{
-		options:     o.options,
-		output:      o.facts,
-		set:         set.planned,
-		shownStalls: o.shownStalls,
-		asksServers: o.canDoWithoutClient(),
-	}
 	session := o.program.session
-	session.StallListener = facts
+	session.Events = o.stallsOf(set.planned)
 	err := o.runAndRead(ctx, set)
-	session.StallListener = nil
+	session.Events = nil
 
 	set.record.Stall = session.Stall()
 	if stall := set.record.Stall; stall != nil && o.options.Graded {
@@ -103,7 +94,11 @@ func (o *consoleObserver) runAndShowFacts(ctx context.Context, set *consoleSet) 
 		}
 	}
 	if operator.Exited(err) && ctx.Err() == nil {
-		facts.showCrashes(session.Crashes())
+		for _, crash := range session.Crashes() {
+			o.events.Send(events.Crashed(crash))
+			crash.Log = ""
+			set.record.Crashes = append(set.record.Crashes, crash)
+		}
 	}
 	return err
 }
@@ -257,6 +252,6 @@ func (o *consoleObserver) keepProjectLogs(set *consoleSet) {
 		err = o.program.session.KeepProjectLogs(dir)
 	}
 	if err != nil {
-		o.notice(fmt.Sprintf("the project's log files of set %d could not be kept: %v", number, err))
+		o.events.Notice(fmt.Sprintf("the project's log files of set %d could not be kept: %v", number, err))
 	}
 }

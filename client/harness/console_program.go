@@ -8,6 +8,7 @@ import (
 	"paxbank/client/console/transcript"
 	"paxbank/client/console/trust"
 	"paxbank/client/input/plan"
+	"paxbank/client/record/events"
 	"paxbank/client/report/mergedlog"
 )
 
@@ -22,13 +23,11 @@ type consoleProgram struct {
 	mergedLog   *mergedLog
 	load        *loadMonitor // measures how long the processes wait for processors
 	progress    *stepProgress
-	// hasRealProcesses is false in tests that simulate the processes. Their clock does not fit the merged log.
-	hasRealProcesses bool
+	host        Host
+	events      events.Sink
 
 	session  *operator.Session   // nil while the program is not running
 	nodeLogs *mergedlog.Follower // reads what its processes print; may be nil
-	// afterStop, unless nil, is called once when the program next stops.
-	afterStop func()
 
 	// The sets chosen for the current start have the indexes firstPosition to lastPosition in the plan.
 	firstPosition, lastPosition int
@@ -76,13 +75,12 @@ func (p *consoleProgram) prepareStart(o *operator.Options) error {
 	p.load.beginPeriod()
 
 	p.nodeLogs.Close() // left from a start that has failed
-	if p.hasRealProcesses {
-		p.nodeLogs = mergedlog.Follow(p.dirs.logs, p.mergedLog.live)
-	}
+	p.nodeLogs = p.host.Follow(p.dirs.logs, p.mergedLog.live)
 
 	o.Logs = p.dirs.logs
 	o.Dir = p.dirs.data
 	o.Progress = p.progress.showDetail
+	o.Launched = p.noteLaunch
 	o.Follow = p.load.watch.Follow // includes each new process in the measurement of the load
 	o.Topology = firstSet.Topology
 	if firstSet.Topology != p.plan.Sets[0].Topology {
@@ -92,6 +90,8 @@ func (p *consoleProgram) prepareStart(o *operator.Options) error {
 	p.originalNumbers = p.numbersOfReadableSets()
 	return p.replaceTestSet(o)
 }
+
+func (p *consoleProgram) noteLaunch() { p.events.Send(events.Started{}) }
 
 // stop ends the program if it is running, and adds its last output to the merged log.
 func (p *consoleProgram) stop() (err error) {
@@ -103,10 +103,6 @@ func (p *consoleProgram) stop() (err error) {
 	p.mergedLog.addFinalOutput(p.nodeLogs)
 	p.nodeLogs = nil
 
-	if p.afterStop != nil {
-		p.afterStop()
-		p.afterStop = nil
-	}
 	return err
 }
 

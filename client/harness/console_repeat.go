@@ -60,18 +60,16 @@ func (s *consoleSource) beginRepetition(ctx context.Context, alone bool) (done f
 	alreadyAlone := previousMode == repeatingAlone
 	mustWait := alone && !alreadyAlone
 
-	resumeOtherSets := func() {}
 	if mustWait {
 		s.load.mode = repeatingAlone
+		s.pool.Load().alone()
 		s.output.progress("waiting until nothing else runs")
-		resumeOtherSets = s.ahead.queue.pause(ctx)
 	}
 	resumeOtherRuns := s.machine.Repeat(ctx, mustWait) // with mustWait, it blocks until no other run is left
 
 	return func() {
 		s.load.mode = previousMode
 		resumeOtherRuns()
-		resumeOtherSets()
 	}
 }
 

@@ -96,6 +96,8 @@ func copyObservations(to, from *record.Set) {
 	to.Ended = from.Ended
 	to.Problems = from.Problems
 	to.Stall = from.Stall
+	to.Crashes = from.Crashes
+	to.EndedBy, to.Unfinished = from.EndedBy, from.Unfinished
 
 	to.Console.End = from.Console.End
 	to.Console.Exit = from.Console.Exit

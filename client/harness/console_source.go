@@ -3,12 +3,14 @@ package harness
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"paxbank/client/console/operator"
 	"paxbank/client/console/transcript"
 	"paxbank/client/input/plan"
 	"paxbank/client/nodes/runner"
+	"paxbank/client/record/events"
 	"paxbank/client/support/load"
 )
 
@@ -37,11 +39,17 @@ type consoleSource struct {
 	observer *consoleObserver   // runs sets on that copy
 	bank     *consoleBank       // what that copy has shown in earlier sets
 	load     *loadMonitor       // tells whether other sets or runs took the processors of that copy
-	ahead    *consoleAhead      // runs later sets on further copies
+	copies   *consoleCopies
 	machine  Machine
 
+	// pool runs later sets on further copies, in the way that the operator knew at poolVersion. It is nil while none are to
+	// run ahead. lastDropped is when an earlier pool was closed.
+	pool        atomic.Pointer[pool[consoleResult]]
+	poolVersion int
+	lastDropped time.Time
+
 	// ranAhead is the current set if it has already run on a further copy, and otherwise nil.
-	ranAhead *aheadSet
+	ranAhead *consoleResult
 	// calibrationStopErr is the error from stopping the program for a calibration, a small trial set that tests how
 	// paxbank operates it. The error is reported with the next set that ends.
 	calibrationStopErr error
@@ -55,9 +63,6 @@ func newConsoleSource(parts *sharedParts) *consoleSource {
 		machine = unsharedMachine{load.NewGate()}
 	}
 
-	copies := newConsoleCopies(parts, machine)
-	ahead := newConsoleAhead(parts, copies)
-	observer := copies.newFirstCopy(ahead.hasRunSince)
 	s := &consoleSource{
 		plan:         parts.plan,
 		options:      parts.options,
@@ -65,30 +70,32 @@ func newConsoleSource(parts *sharedParts) *consoleSource {
 		results:      parts.results,
 		keptBalances: parts.keptBalances,
 		output:       parts.output,
-		program:      observer.program,
-		observer:     observer,
-		bank:         observer.bank,
-		load:         observer.load,
-		ahead:        ahead,
+		copies:       &consoleCopies{parts: parts, machine: machine},
 		machine:      machine,
 	}
 
-	s.operator = s.newOperator(copies.countLaunch)
+	sink := func(e events.Event) {
+		s.pool.Load().hear(0, e)
+		s.output.show(e)
+	}
+	s.observer = s.copies.newCopy(0, firstBankDirs(parts.options.Scratch), sink, s.otherSetsRanSince)
+	s.program, s.bank, s.load = s.observer.program, s.observer.bank, s.observer.load
+	s.operator = s.newOperator()
 	s.program.operator = s.operator
 	return s
 }
 
 // newOperator returns the object that starts a student's client program, types into it, and learns how to read its
-// output, set up from the run's plan and options. That object calls countLaunch whenever it starts the processes of a
-// copy, and ended when they have stopped.
-func (s *consoleSource) newOperator(countLaunch func() (ended func())) *operator.Operator {
+// output, set up from the run's plan and options.
+func (s *consoleSource) newOperator() *operator.Operator {
 	startOptions := operator.OptionsFor(s.plan, s.options.Console)
 	startOptions.Dir, startOptions.Logs = BankDirs(s.options.Scratch)
 	startOptions.Project = s.options.WorkDir
 	startOptions.Sandbox = s.options.Sandbox
-	startOptions.Host = s.options.ConsoleHost
+	startOptions.Host = s.options.Host.Consoles()
 	startOptions.StartDeadline = s.options.StartDeadline
 	startOptions.Follow = s.load.watch.Follow // measures whether the started processes have to wait for a processor
+	startOptions.Launched = s.program.noteLaunch
 	startOptions.Progress = s.program.progress.showDetail
 
 	return operator.New(startOptions, operator.Setting{
@@ -98,7 +105,6 @@ func (s *consoleSource) newOperator(countLaunch func() (ended func())) *operator
 		Memory:     s.options.Memory, // the results of calibrations in other runs
 		Step:       s.program.progress.beginStep,
 		Notice:     s.output.notice,
-		Launched:   countLaunch,
 		Calibration: func() (*transcript.Calibration, error) {
 			return transcript.NewCalibration(s.plan.File, startOptions.TestSet, startOptions.Topology, s.plan.KeepState)
 		},
@@ -159,37 +165,14 @@ func (s *consoleSource) prepareBank(ctx context.Context, position int) error {
 	s.runLaterSetsAhead(ctx, position)
 
 	s.program.chooseSetsFrom(position)
-	s.ranAhead = s.ahead.queue.take(position, s.output.progress) // waits if another copy is running this set
-	if s.ranAhead != nil {
+	if ranAhead := s.pool.Load().take(); ranAhead != nil && ranAhead.result.set != nil {
+		s.ranAhead = &ranAhead.result
 		return nil
-	}
-	return s.startProgram(ctx, position)
-}
-
-// startProgram starts the first copy of the project for the set at a position. If the speed of that set matters, it
-// first waits until the other copies have finished their sets.
-func (s *consoleSource) startProgram(ctx context.Context, position int) error {
-	if consoleMeasuresSpeed(s.plan, s.options.Console, position) {
-		// The other copies pause until this program has been stopped again.
-		resume := s.ahead.queue.pause(ctx)
-		s.program.afterStop = resume
 	}
 	if err := s.program.start(ctx); err != nil {
 		return &NodesError{err}
 	}
 	return nil
-}
-
-// runLaterSetsAhead starts the sets after a position on further copies of the project, unless the current set must run
-// alone or copies are not possible. It first discards the sets that were started before paxbank's latest discovery
-// about how to operate the program.
-func (s *consoleSource) runLaterSetsAhead(ctx context.Context, position int) {
-	if s.ahead.isOutdated(s.operator) {
-		s.ahead.dropOutdatedSets(s.storeAheadUncounted)
-	}
-	if s.load.mode != repeatingAlone {
-		s.ahead.startAfter(ctx, position, s.operator)
-	}
 }
 
 // attemptOnce runs the set at a position through the student's client program, and returns the record with its verdict.
@@ -213,6 +196,9 @@ func (s *consoleSource) replay(ctx context.Context, position int) *attempt {
 func (s *consoleSource) judge(set *consoleSet) *attempt {
 	raw := set.record
 	raw.Console = new(*raw.Console) // cloned, because the caller may still add to the original
+	if set.isReplay {               // what it has printed last is of later sets
+		raw.Console.Before = s.keptBalances.ends[set.planned.Number].before
+	}
 	if delay, requested := requestedDelay(s.plan, s.options); requested {
 		raw.Delay = delay.String()
 		raw.Undelayed = "a console connects its own nodes" // why there was no delay
@@ -233,7 +219,7 @@ func (s *consoleSource) storeUncounted(set *consoleSet, reason discardReason) {
 
 // storeAheadUncounted judges a set that has run on a further copy of the project, and stores it as a result that does
 // not count. It moves that copy's output to the run's logs.
-func (s *consoleSource) storeAheadUncounted(ranAhead *aheadSet, reason discardReason) {
+func (s *consoleSource) storeAheadUncounted(ranAhead consoleResult, reason discardReason) {
 	s.storeUncounted(s.observer.adopt(ranAhead.set, ranAhead.logDir), reason)
 }
 
@@ -251,7 +237,7 @@ func (s *consoleSource) abandonRemainingSets() {}
 // close stops all copies of the project. Sets that have finished before their turn and were never reported are stored
 // as results that do not count. Of sets that were still running, only the output is kept.
 func (s *consoleSource) close() error {
-	leftOver := s.ahead.queue.stop()
+	leftOver := s.pool.Load().close()
 	stopErr := s.program.stop()
-	return errors.Join(stopErr, s.ahead.keepLeftOverSets(leftOver, s.storeAheadUncounted))
+	return errors.Join(stopErr, s.keepLeftOverSets(leftOver))
 }

@@ -86,7 +86,7 @@ func TestVoidAttemptNeverCounts(t *testing.T) {
 		t.Fatal(err)
 	}
 	p.KeepState = true
-	res, err := Run(t.Context(), p, Options{Implementation: Implementation{Console: c, Name: c.Start}, Dir: t.TempDir(), contention: func() float64 { return 4 }})
+	res, err := Run(t.Context(), p, Options{Implementation: Implementation{Console: c, Name: c.Start}, Dir: t.TempDir(), Host: slowedBy(4)})
 	if err != nil || len(res.Verdicts) != 2 {
 		t.Fatal(err, res.Verdicts)
 	}

@@ -8,6 +8,7 @@ import (
 	"paxbank/client/input/plan"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
+	"paxbank/client/support/lists"
 )
 
 // keptBalances follows a run in which each set continues with the balances of the set before. In other runs it has no
@@ -23,6 +24,8 @@ type keptBalances struct {
 	ends map[int]setEnd
 	// badReplays says, by the number of a repeated set, what has gone wrong in the replays for it.
 	badReplays map[int][]string
+	// failedInReplay says, in the same way, which sets have failed only in these replays.
+	failedInReplay map[int][]int
 	// deviation is the first reason why the balances may no longer be the ones that the test set leads to, or "".
 	deviation string
 }
@@ -31,6 +34,7 @@ func newKeptBalances(p *plan.Plan, o *Options) *keptBalances {
 	return &keptBalances{
 		plan:                p,
 		badReplays:          map[int][]string{},
+		failedInReplay:      map[int][]int{},
 		userMayAskForTables: o.asksBeforeEachSet(),
 		recorded:            map[int64]int64{},
 		ends:                map[int]setEnd{},
@@ -93,6 +97,9 @@ func (k *keptBalances) shortenRecord(position int, set record.Set) record.Set {
 }
 
 // noteBadReplay keeps a sentence on a replay for the record of the set with some number.
-func (k *keptBalances) noteBadReplay(repeated int, note string) {
+func (k *keptBalances) noteBadReplay(repeated int, replayed *attempt, note string) {
+	if number := replayed.setNumber(); endOf(replayed).failed && !k.ends[number].failed {
+		k.failedInReplay[repeated] = lists.Including(k.failedInReplay[repeated], number)
+	}
 	k.badReplays[repeated] = append(k.badReplays[repeated], note)
 }

@@ -1,11 +1,11 @@
 package harness
 
 import (
+	"strings"
 	"sync"
 	"time"
 
 	"paxbank/client/judge/result"
-	"paxbank/client/nodes/runner"
 	"paxbank/client/record"
 	"paxbank/client/report/mergedlog"
 	"paxbank/client/support/load"
@@ -26,21 +26,12 @@ type mergedLog struct {
 	waiting map[int][]func()
 }
 
-func newMergedLog(o *Options, runStarted time.Time, cpuTurns *load.Machine) *mergedLog {
-	l := &mergedLog{writer: mergedlog.Writer{Dir: o.Dir}, runStarted: runStarted, cpuTurns: cpuTurns}
-	l.live = mergedlog.NewLive(o.Log, runStarted)
+func newMergedLog(o *Options, live *mergedlog.Live, runStarted time.Time, cpuTurns *load.Machine) *mergedLog {
+	l := &mergedLog{writer: mergedlog.Writer{Dir: o.Dir}, live: live, runStarted: runStarted, cpuTurns: cpuTurns}
 	if o.EndsAtFailure {
 		l.waiting = map[int][]func(){}
 	}
 	return l
-}
-
-// observer returns what has to hear of the actions of a runner, or nil.
-func (l *mergedLog) observer() runner.Observer {
-	if l.live == nil {
-		return nil
-	}
-	return l.live
 }
 
 // reached writes what has waited for the run to reach a set.
@@ -98,6 +89,15 @@ func (l *mergedLog) addFinalOutput(nodeLogs *mergedlog.Follower) {
 	if lines != nil {
 		l.writer.Append(now.Sub(l.runStarted), "the nodes have stopped", lines)
 	}
+}
+
+// addEnd appends why the run has ended early.
+func (l *mergedLog) addEnd(cause error) {
+	var lines []mergedlog.Line
+	for line := range strings.Lines(cause.Error()) {
+		lines = append(lines, mergedlog.Line{Text: strings.TrimSpace(line)})
+	}
+	l.writer.Append(clock.Since(l.runStarted), "the run has ended early", lines)
 }
 
 // err returns the first error from writing the log.

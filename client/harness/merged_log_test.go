@@ -16,7 +16,7 @@ import (
 func TestARunThatEndsAtAFailureLogsOnlyTheSetsThatItReaches(t *testing.T) {
 	for _, endsAtFailure := range []bool{false, true} {
 		o := &Options{Dir: t.TempDir(), EndsAtFailure: endsAtFailure}
-		log := newMergedLog(o, time.Now(), &load.Machine{})
+		log := newMergedLog(o, nil, time.Now(), &load.Machine{})
 		for _, number := range []int{2, 1} {
 			set := &record.Set{Set: testset.Set{Number: number}, Topology: topology.Default()}
 			log.addSet(nil, set, &result.SetVerdict{Verdict: result.Fail})

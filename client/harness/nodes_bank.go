@@ -1,39 +1,32 @@
 package harness
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"net"
 	"slices"
 	"strings"
-	"time"
 
 	"paxbank/client/input/plan"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
+	"paxbank/client/nodes/running"
 	"paxbank/client/nodes/session"
 	"paxbank/client/record"
 	"paxbank/client/record/speed"
 	"paxbank/client/report/mergedlog"
-	"paxbank/client/support/crashlog"
 	"paxbank/internal/links"
 	"paxbank/internal/topology"
 )
 
 // bank is one running copy of the bank under test: its nodes, and everything through which paxbank uses them.
 type bank struct {
-	plannedTopology *topology.Topology // as the plan has it
-	topology        *topology.Topology // with the addresses at which the nodes listen
+	*running.Bank
+	plannedTopology *topology.Topology // without addresses
 
-	processes   nodeProcesses       // nil for attached nodes
 	nodeLogs    *mergedlog.Follower // reads what the processes print; nil for attached nodes
-	proxy       *links.Links        // carries the messages between the nodes; nil if they talk directly
 	connections *session.Nodes      // from paxbank to the nodes
-	runner      setRunner
+	runner      SetRunner
 
-	// startupTime is how long the processes took to start.
-	startupTime time.Duration
 	// roomForCopies returns how many further banks like this one the machine has room for. Only its first call asks the
 	// processes, which must be running then.
 	roomForCopies func() int
@@ -46,8 +39,8 @@ type bank struct {
 	lastSet record.Set
 }
 
-// setRunner executes sets on a bank. It is a *runner.Runner, except in tests.
-type setRunner interface {
+// SetRunner executes sets on a bank. It is a *runner.Runner, except in tests.
+type SetRunner interface {
 	// RunSet executes a set, and returns all that was observed. The error says why the nodes cannot go on.
 	RunSet(context.Context, testset.Set) (record.Set, error)
 	// StartOver gives up the kept balances after the set with some record, and reports whether the reset has worked.
@@ -56,43 +49,23 @@ type setRunner interface {
 	OmitLogs(known map[string]uint64)
 	// Backlogged reports whether the nodes may still have requests of the last set in a queue.
 	Backlogged() bool
+	// OwesReset reports whether the last set has ended without its reset.
+	OwesReset() bool
 	// Release leaves attached nodes running and connected to each other, whatever faults the last set had.
 	Release() error
 }
 
-// nodeProcesses are the processes that paxbank has started for a bank. They are a *launch.Processes, except in tests.
-type nodeProcesses interface {
-	// Ended says, by node, how the processes have ended that no longer run.
-	Ended() map[string]string
-	// PID returns the process id of a node, or 0.
-	PID(node string) int
-	// Copies returns how many further banks like this one the machine has room for.
-	Copies() int
-	// ProcessorTime returns the processor time that the nodes have used.
-	ProcessorTime() time.Duration
-	// DirectConnection describes a connection between two nodes that does not go through the proxy, or returns "".
-	DirectConnection() string
-	// Elsewhere says how the nodes may have communicated without the proxy, or returns "".
-	Elsewhere() (why string, hasLooked bool)
-	// Listen opens a port that the nodes can reach, even from a sandbox.
-	Listen() (net.Listener, error)
-	// Stacks asks nodes where their threads stand, which ends them.
-	Stacks(ctx context.Context, ids []string) map[string][]crashlog.Stack
-	// Dumped returns the nodes that Stacks has asked.
-	Dumped() []string
-	// Stop ends all processes.
-	Stop()
-}
-
 // startedByPaxbank reports whether paxbank has started the nodes, rather than attached to running ones.
-func (b *bank) startedByPaxbank() bool { return b.processes != nil }
+func (b *bank) startedByPaxbank() bool { return b.Processes != nil }
 
 // hasLeftoversFor reports whether a set might fail for what the last one has left. A set may rightly end with locks,
 // and nothing shows whether the reset has released them. Another attempt of the same set needs these processes, though.
 func (b *bank) hasLeftoversFor(next *plan.Set) bool {
-	endedWithLocks := slices.ContainsFunc(b.lastSet.Nodes, func(n record.Node) bool { return n.Locks > 0 || n.Prepared > 0 })
-	mayKeepLocks := endedWithLocks && next.Number != b.lastSet.Set.Number
-	return b.hasLeftovers || mayKeepLocks
+	return b.hasLeftovers || b.endedWithLocks() && next.Number != b.lastSet.Set.Number
+}
+
+func (b *bank) endedWithLocks() bool {
+	return slices.ContainsFunc(b.lastSet.Nodes, func(n record.Node) bool { return n.Locks > 0 || n.Prepared > 0 })
 }
 
 // noteConditionAfter takes the record of the set that the bank has just executed. Only nodes that paxbank has started
@@ -105,7 +78,7 @@ func (b *bank) noteConditionAfter(set *record.Set) {
 		return // paxbank could not replace damaged nodes anyway
 	}
 
-	nodeExited := len(b.processes.Ended()) > 0
+	nodeExited := len(b.Ended()) > 0
 	nodeSilent := slices.ContainsFunc(set.Nodes, func(n record.Node) bool { return n.Err != "" })
 	mayKillNodes := set.Fault == setting.Kill || set.Set.Midflight()
 	restartFailed := mayKillNodes && set.HasProblem(record.NotExecuted)
@@ -117,19 +90,11 @@ func (b *bank) noteConditionAfter(set *record.Set) {
 func (b *bank) listProcessIDs() string {
 	var entries []string
 	for _, node := range b.plannedTopology.Nodes() {
-		if pid := b.processes.PID(node.ID); pid != 0 {
+		if pid := b.Processes.PID(node.ID); pid != 0 {
 			entries = append(entries, fmt.Sprintf("%s=%d", node.ID, pid))
 		}
 	}
 	return strings.Join(entries, " ")
-}
-
-// listenForProxy opens a port for the proxy's link between two nodes, at an address that the nodes can reach.
-func (b *bank) listenForProxy(_, _ string) (net.Listener, error) {
-	if b.startedByPaxbank() {
-		return b.processes.Listen()
-	}
-	return net.Listen("tcp", "127.0.0.1:0")
 }
 
 // whyCannotDelay returns why paxbank cannot delay the messages between the nodes, or "" if it can.
@@ -137,7 +102,7 @@ func (b *bank) whyCannotDelay() string {
 	if !b.startedByPaxbank() {
 		return "paxbank has not started the nodes"
 	}
-	if err := links.Possible(b.topology); err != nil {
+	if err := links.Possible(b.Topology()); err != nil {
 		return err.Error()
 	}
 	return ""
@@ -150,10 +115,8 @@ func (b *bank) whyNotDelayed(set *record.Set) string {
 		return reason
 	}
 
-	// A commit needs messages. If the proxy has seen none, the nodes have sent them in another way.
 	measured := speed.Measure(*set)
 	anyCommitted := measured.All.Committed > 0
 	crossShardCommitted := measured.Of(record.CrossCall).Committed > 0
-	proxyUnused := b.proxy.Bypassed(anyCommitted, crossShardCommitted)
-	return cmp.Or(proxyUnused, b.processes.DirectConnection())
+	return b.Bypassed(anyCommitted, crossShardCommitted)
 }

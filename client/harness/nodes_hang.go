@@ -2,7 +2,6 @@ package harness
 
 import (
 	"context"
-	"slices"
 
 	"paxbank/client/record"
 )
@@ -28,23 +27,7 @@ func (s *nodeSource) addStacks(ctx context.Context, position int, set *record.Se
 		s.bank.roomForCopies() // while the nodes still run
 	}
 
-	nodes := set.Stall.Nodes
-	var running []string
-	for _, node := range nodes {
-		if node.Role != record.Down && node.Role != record.Crashed {
-			running = append(running, node.ID)
-		}
-	}
-
-	s.bankOutput.progress("asking the nodes for their stacks")
-	stacks := s.bank.processes.Stacks(context.WithoutCancel(ctx), running)
-	asked := s.bank.processes.Dumped()
-	for i, node := range nodes {
-		nodes[i].HasNoOwnStack = len(stacks[node.ID]) == 0 && slices.Contains(asked, node.ID)
-		for _, stack := range stacks[node.ID] {
-			nodes[i].Stacks = append(nodes[i].Stacks, record.Stack(stack))
-		}
-	}
+	s.bank.AddStacks(ctx, set.Stall)
 
 	// The runner has not reset these nodes either.
 	s.bank.damaged, s.bank.hasLeftovers = true, true

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"paxbank/client/input/course"
 	"paxbank/client/input/faults"
 	"paxbank/client/input/plan"
 	"paxbank/client/input/setting"
@@ -13,23 +14,23 @@ import (
 // This file decides whether the nodes talk to each other through paxbank's proxy, which can count, delay, hold and cut
 // their messages.
 
-// startProxy starts the proxy through which the nodes of a bank will talk to each other. It returns nil if the run
+// startProxy starts the proxy through which the nodes of a bank will talk to each other. It starts none if the run
 // does not want one, or can do without one that is not possible.
-func (l *bankLauncher) startProxy(b *bank, delaysMessages bool) (*links.Links, error) {
+func (l *bankLauncher) startProxy(b *bank, delay course.Delay) error {
 	// A proxy is not possible if the nodes may be on other machines, for example.
-	if whyImpossible := links.Possible(b.topology); whyImpossible != nil {
+	if whyImpossible := links.Possible(b.Topology()); whyImpossible != nil {
 		if l.cutsLinks() {
-			return nil, &NodesError{fmt.Errorf("the links between the nodes cannot be cut: %w", whyImpossible)}
+			return &NodesError{fmt.Errorf("the links between the nodes cannot be cut: %w", whyImpossible)}
 		}
-		return nil, nil
+		return nil
 	}
 
-	if !l.wantsProxy(delaysMessages) {
-		return nil, nil
+	if delaysMessages := delay != (course.Delay{}); !l.wantsProxy(delaysMessages) {
+		return nil
 	}
 
 	tracesMessages := l.options.TraceLimit > 0
-	return links.New(b.topology, links.Options{Listen: b.listenForProxy, Messages: tracesMessages})
+	return b.StartProxy(links.Options{Messages: tracesMessages}, delay)
 }
 
 // wantsProxy reports whether the nodes should talk to each other through paxbank's proxy. They should if the options

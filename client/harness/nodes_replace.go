@@ -3,6 +3,7 @@ package harness
 import (
 	"context"
 	"sync"
+	"time"
 )
 
 // This file decides when a nodeSource replaces its nodes. Sets normally follow each other on the same processes, with a
@@ -21,7 +22,7 @@ func (s *nodeSource) prepareBank(ctx context.Context, position int) error {
 
 // hasBankFor reports whether nodes are running that have the topology of the set at a position.
 func (s *nodeSource) hasBankFor(position int) bool {
-	return s.bank != nil && s.bank.plannedTopology == s.plan.Sets[position].Topology
+	return s.bank != nil && s.bank.runner != nil && s.bank.plannedTopology == s.plan.Sets[position].Topology
 }
 
 // mustReplaceProcesses reports whether the last set has left the running nodes unusable or with leftovers, and
@@ -35,19 +36,38 @@ func (s *nodeSource) mustReplaceProcesses(position int) bool {
 
 // startBank starts or attaches to nodes with the topology of the set at a position. No nodes may be running.
 func (s *nodeSource) startBank(ctx context.Context, position int) (err error) {
-	started, err := s.launcher.start(ctx, s.plan.Sets[position].Topology)
-	if started != nil {
-		started.roomForCopies = sync.OnceValue(func() int { return s.options.copies(started.processes) })
+	s.bank, err = s.launcher.start(ctx, s.plan.Sets[position].Topology, s.owesReset)
+	if err != nil {
+		return err
 	}
-	s.bank = started
-	return err
+
+	started := s.bank
+	started.roomForCopies = sync.OnceValue(func() int { return s.options.Host.Copies(started.Processes) })
+	s.hasStarted = true
+	s.measured.Store(started.Bank)
+	return nil
+}
+
+// isUnfit reports whether a set that is not the last one again needs new nodes.
+func (s *nodeSource) isUnfit() bool {
+	hasFirstTopology := s.hasBankFor(0) // like every set that runs ahead
+	return !hasFirstTopology || s.bank.hasLeftovers || s.bank.endedWithLocks()
+}
+
+// processorTime returns what the nodes have used. Any goroutine may call it.
+func (s *nodeSource) processorTime() time.Duration {
+	if measured := s.measured.Load(); measured != nil {
+		return measured.Processes.ProcessorTime()
+	}
+	return 0
 }
 
 // stopBank stops or detaches from the running nodes, if there are any.
 func (s *nodeSource) stopBank() {
-	if running := s.bank; running != nil {
+	if stopped := s.bank; stopped != nil {
 		s.bank = nil
-		s.launcher.stop(running)
+		s.owesReset = stopped.runner != nil && stopped.runner.OwesReset()
+		s.launcher.stop(stopped)
 	}
 }
 

@@ -5,11 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"paxbank/client/input/plan"
 	"paxbank/client/nodes/runner"
+	"paxbank/client/nodes/running"
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 )
 
 // nodeSource executes and judges sets, one at a time, on nodes that serve paxbank's gRPC contract, by themselves or
@@ -24,27 +27,35 @@ type nodeSource struct {
 	mergedLog    *mergedLog
 	keptBalances *keptBalances
 	userOutput   *userOutput
-	bankOutput   *bankOutput // for messages of the nodes and their runner
 	launcher     *bankLauncher
 
 	bank     *bank // nil while no nodes are running
 	failures failureStreak
+	// hasStarted says that some nodes have started, and owesReset that the last ones have got no reset after their set.
+	hasStarted, owesReset bool
+
+	// Other goroutines read these: where the events of the nodes go, and the latest nodes that have started.
+	sink     atomic.Pointer[events.Sink]
+	measured atomic.Pointer[running.Bank]
 }
 
 // newNodeSource starts no node: the source does that when a set needs them.
 func newNodeSource(parts *sharedParts, dirs bankDirs) *nodeSource {
-	output := &bankOutput{user: parts.output}
-	return &nodeSource{
+	s := &nodeSource{
 		plan:         parts.plan,
 		options:      parts.options,
 		setJudge:     parts.setJudge,
 		mergedLog:    parts.mergedLog,
 		keptBalances: parts.keptBalances,
 		userOutput:   parts.output,
-		bankOutput:   output,
-		launcher:     newBankLauncher(parts, dirs, output),
 	}
+	s.sendTo(parts.output.show)
+	s.launcher = newBankLauncher(parts, dirs, func(e events.Event) { s.sink.Load().Send(e) })
+	return s
 }
+
+// sendTo chooses where the events of the nodes go from now on.
+func (s *nodeSource) sendTo(sink events.Sink) { s.sink.Store(&sink) }
 
 // canExecute returns true, since nodes support every command.
 func (s *nodeSource) canExecute(*plan.Set) bool { return true }

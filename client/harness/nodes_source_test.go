@@ -8,6 +8,7 @@ import (
 	"paxbank/client/input/setting"
 	"paxbank/client/judge/result"
 	"paxbank/client/nodes/launch"
+	"paxbank/client/nodes/running"
 	"paxbank/client/record"
 	"paxbank/internal/testenv"
 )
@@ -40,20 +41,21 @@ func TestOnlyADamagedBankIsReplacedForAnotherAttempt(t *testing.T) {
 }
 
 func TestNodesWithABacklogAreReplaced(t *testing.T) {
-	var started nodeProcesses = new(launch.Processes)
+	started := &running.Bank{Processes: new(launch.Processes)}
 	for name, c := range map[string]struct {
 		bank           bank
 		kept, replaced bool
 	}{
-		"idle nodes":     {bank{processes: started}, false, false},
-		"a backlog":      {bank{processes: started, hasLeftovers: true}, false, true},
-		"kept balances":  {bank{processes: started, hasLeftovers: true}, true, false},
-		"attached nodes": {bank{hasLeftovers: true}, false, false},
+		"idle nodes":     {bank{Bank: started}, false, false},
+		"a backlog":      {bank{Bank: started, hasLeftovers: true}, false, true},
+		"kept balances":  {bank{Bank: started, hasLeftovers: true}, true, false},
+		"attached nodes": {bank{Bank: &running.Bank{}, hasLeftovers: true}, false, false},
 	} {
 		p := &plan.Plan{KeepState: c.kept, Sets: []plan.Set{{}}}
-		w := worker{nodes: &nodeSource{plan: p, bank: &c.bank}}
-		if w.nodes.mustReplaceProcesses(0) != c.replaced || w.isReadyFor(0) == c.bank.hasLeftovers {
-			t.Errorf("%s: replaced %t, used ahead %t", name, w.nodes.mustReplaceProcesses(0), w.isReadyFor(0))
+		c.bank.runner = &scriptedNodes{}
+		nodes := &nodeSource{plan: p, bank: &c.bank}
+		if nodes.mustReplaceProcesses(0) != c.replaced || nodes.isUnfit() != c.bank.hasLeftovers {
+			t.Errorf("%s: replaced %t, unfit %t", name, nodes.mustReplaceProcesses(0), nodes.isUnfit())
 		}
 	}
 }
@@ -62,7 +64,7 @@ func TestOnlyAnotherSetAvoidsTheProcessesThatEndedWithLocks(t *testing.T) {
 	p := &plan.Plan{Sets: make([]plan.Set, 2)}
 	p.Sets[0].Number, p.Sets[1].Number = 1, 2
 	last := record.Set{Set: p.Sets[0].Set, Nodes: []record.Node{{Locks: 1}}}
-	s := nodeSource{plan: p, bank: &bank{processes: &scriptedNodes{}, lastSet: last}}
+	s := nodeSource{plan: p, bank: &bank{Bank: &running.Bank{Processes: &scriptedNodes{}}, lastSet: last}}
 	if s.mustReplaceProcesses(0) || !s.mustReplaceProcesses(1) {
 		t.Errorf("replaced for the same set: %t, for the next: %t", s.mustReplaceProcesses(0), s.mustReplaceProcesses(1))
 	}

@@ -13,7 +13,7 @@ import (
 	"paxbank/client/nodes/launch"
 	"paxbank/client/nodes/runner"
 	"paxbank/client/record"
-	"paxbank/client/support/load"
+	"paxbank/client/record/events"
 )
 
 // Options configure a run. Only Implementation and Dir are required.
@@ -56,8 +56,8 @@ type Options struct {
 	// Memory lets several runs of one console on one bank share the result of the trial set that tests how paxbank
 	// operates it. Optional.
 	Memory *operator.Memory
-	// ConsoleHost replaces the processes and terminals of a console, for tests. Optional.
-	ConsoleHost operator.StartHost
+	// Host is where the bank runs. It is ThisMachine if it is nil.
+	Host Host
 	// StartDeadline, unless 0, replaces a console's deadline while it starts.
 	StartDeadline time.Duration
 
@@ -84,21 +84,6 @@ type Options struct {
 
 	// setting is the bank and the rules that the run has. It is set by withDefaults.
 	setting setting.Answer
-
-	// Tests replace the following.
-
-	// contention measures how many times longer a computation takes now than on an idle machine.
-	contention func() float64
-	// copies returns how many further banks like this one the machine has room for.
-	copies func(nodeProcesses) int
-	// processors is the number of processors that the run may use.
-	processors float64
-	// delay returns how long the watched processes have had to wait for processors since a moment.
-	delay func(*load.Watch, time.Time) load.Delay
-	// probeDisk is launch.Watch.Probe.
-	probeDisk func(dir string) error
-	// startScripted, unless nil, returns fakes for the processes of a bank and for their runner.
-	startScripted func(context.Context, runner.Options) (nodeProcesses, setRunner, error)
 }
 
 // Hooks are called during a run. All are optional.
@@ -107,11 +92,8 @@ type Hooks struct {
 	Notice func(string)
 	// Log is called with each line of merged.log as it comes. It must not be combined with Overlap.
 	Log func(string)
-	// Stalled is called with what paxbank sees when a set has made no progress for some seconds. failsIn is how much
-	// longer that may last before the set fails, or 0.
-	Stalled func(set *plan.Set, facts *record.Stall, failsIn time.Duration)
-	// Crashed is called at once when the process of a node ends by itself.
-	Crashed func(record.Crash)
+	// Facts gets each stall and crash, as soon as the user waits for its set. report.Facts prints them.
+	Facts events.Sink
 	// Processes is called with the started processes, and with nil once they have stopped.
 	Processes func(*launch.Processes)
 	// ProcessIDs is called before each set with the process id of every node, as in "n1=4711 n2=4712".
@@ -154,29 +136,11 @@ func (o Options) withDefaults(p *plan.Plan) *Options {
 	if o.Progress == nil {
 		o.Progress = func(string) {}
 	}
-	if o.Processes == nil {
-		o.Processes = func(*launch.Processes) {}
-	}
-	if o.Stalled == nil {
-		o.Stalled = func(*plan.Set, *record.Stall, time.Duration) {}
-	}
-	if o.Crashed == nil {
-		o.Crashed = func(record.Crash) {}
-	}
 	if o.Restore == nil {
 		o.Restore = func(set *record.Set) record.Set { return *set }
 	}
 
-	if o.contention == nil {
-		o.contention = launch.Contention
-	}
-	if o.copies == nil {
-		o.copies = nodeProcesses.Copies
-	}
-	o.processors = cmp.Or(o.processors, load.Processors())
-	if o.delay == nil {
-		o.delay = (*load.Watch).Delay
-	}
+	o.Host = cmp.Or[Host](o.Host, ThisMachine{})
 	return &o
 }
 

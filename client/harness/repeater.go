@@ -50,7 +50,7 @@ func (r *repeater) repeatIfChanceMayBeTheCause(ctx context.Context, position int
 	stayedWrong := false
 
 	for ctx.Err() == nil && r.canRepeat(latest) && someLoadCouldExplain(latest) {
-		contention := r.options.contention() // how many times slower than usual the machine is now
+		contention := r.options.Host.Contention() // how many times slower than usual the machine is now
 		blamesOtherSets := latest.overlapped
 		actualLoad := classifyLoad(latest.interference, blamesOtherSets, contention)
 		if !judge.ShouldRepeatAttempt(&latest.record, &latest.verdict, actualLoad) {

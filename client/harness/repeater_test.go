@@ -53,7 +53,7 @@ func runWithAborts(t *testing.T, text string, aborts func(n int64) bool, change 
 	for i := range p.Sets {
 		p.Sets[i].Topology = top
 	}
-	o := Options{Implementation: Implementation{Attach: true}, Dir: t.TempDir(), Direct: true, contention: func() float64 { return 4 }}
+	o := Options{Implementation: Implementation{Attach: true}, Dir: t.TempDir(), Direct: true, Host: slowedBy(4)}
 	change(p, &o)
 	if res, err = Run(t.Context(), p, o); err != nil {
 		t.Fatal(err)
@@ -121,7 +121,7 @@ func keptRun(t *testing.T, aborts func(n int64) bool) (verdicts []result.Verdict
 	res, transfers := runWithAborts(t, sets, aborts, func(p *plan.Plan, o *Options) {
 		p.KeepState = true
 		p.Expected = rows
-		o.contention = func() float64 { return 1 }
+		o.Host = slowedBy(1)
 		o.Notice = func(text string) { notices += text + "\n" }
 	})
 	for _, v := range res.Verdicts {

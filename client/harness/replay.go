@@ -7,8 +7,8 @@ import (
 	"paxbank/client/input/plan"
 )
 
-// With kept balances, a set can only be repeated after the sets before it have run again. That is a replay. It changes
-// no verdict of these sets, but it can go wrong like any execution, and later sets must not fail for that.
+// With kept balances, a set can only be repeated after the sets before it have run again. That is a replay. It can go
+// wrong like any execution, and later sets must not fail for that. A set that passed before keeps its verdict, and a doubt.
 
 // A replayer is a source that can execute a set for its effect on the balances alone.
 type replayer interface {
@@ -76,7 +76,7 @@ func (r *replay) replayEarlierSets(ctx context.Context, mayBeginAgain bool) (wen
 		}
 		note := fmt.Sprintf("set %d went wrong in the replay for set %d: %s", number, repeated, difference)
 		r.output.notice(note)
-		r.kept.noteBadReplay(repeated, note)
+		r.kept.noteBadReplay(repeated, replayed, note)
 		if mayBeginAgain {
 			return replayed, nil
 		}

@@ -29,7 +29,7 @@ func TestAttemptsOfAllLayersAreStored(t *testing.T) {
 pay() { case $start in 1|4) move $1 99 $3;; 2) ;; *) move $*;; esac; }`
 	r := newShellRun(t, fmt.Sprintf(bank, filepath.Join(t.TempDir(), "count")), "deadline: 2s\n", "(1, 2, 7)")
 	r.Console.Settle = 500 * time.Millisecond // so that no wait is given up before the deadline
-	r.Machine, r.delay = &roomyMachine{shared: true}, func(*load.Watch, time.Time) load.Delay { return load.ShortDelay }
+	r.Machine, r.Host.(*testHost).delay = &roomyMachine{shared: true}, func(*load.Watch, time.Time) load.Delay { return load.ShortDelay }
 	r.expect("unknown")
 	earlier := history(t, r.Dir).Sets[0].Earlier
 	if len(earlier) != 2 || earlier[0].Reason != discardedBeforeCalibration || earlier[1].Reason != discardedUnderLoad {

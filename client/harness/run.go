@@ -8,6 +8,7 @@ import (
 	"paxbank/client/input/plan"
 	"paxbank/client/input/setting"
 	"paxbank/client/nodes/launch"
+	"paxbank/client/report/mergedlog"
 	"paxbank/client/support/load"
 	"paxbank/internal/clock"
 )
@@ -51,6 +52,7 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 	}
 	if nodesErr, ok := errors.AsType[*NodesError](err); ok {
 		res.Run.NodesFailed = nodesErr.Error()
+		parts.mergedLog.addEnd(nodesErr)
 	}
 	return res, err
 }
@@ -83,10 +85,10 @@ type sharedParts struct {
 func newSharedParts(p *plan.Plan, given Options) *sharedParts {
 	options := given.withDefaults(p)
 	started := clock.Now()
-	output := &userOutput{showProgress: options.Progress, showNotice: options.Notice}
+	output := &userOutput{options: options, live: mergedlog.NewLive(options.Log, started)}
 	kept := newKeptBalances(p, options)
 	cpuTurns := &load.Machine{}
-	disk := &launch.Watch{Dir: options.Dir, Probe: options.probeDisk} // a caller that uses Options.Scratch watches that disk
+	disk := &launch.Watch{Dir: options.Dir, Probe: options.Host.Probe} // a caller that uses Options.Scratch watches that disk
 
 	setJudge := &setJudge{
 		plan: p, options: options, output: output, keptBalances: kept, cpuTurns: cpuTurns,
@@ -104,7 +106,7 @@ func newSharedParts(p *plan.Plan, given Options) *sharedParts {
 		output:             output,
 		setJudge:           setJudge,
 		results:            newResultStore(options.Dir, header, output, cpuTurns),
-		mergedLog:          newMergedLog(options, started, cpuTurns),
+		mergedLog:          newMergedLog(options, output.live, started, cpuTurns),
 		keptBalances:       kept,
 		disk:               disk,
 		cpuTurns:           cpuTurns,

@@ -31,15 +31,15 @@ func describeRun(p *plan.Plan, o *Options, started time.Time, t *topology.Topolo
 		Args:        Unplaced(o.Args),
 		Again:       invoked.FromHere(o.Again),
 		Started:     started,
-		Host:        Host(),
+		Host:        DescribeHost(),
 		Commit:      Commit(),
 		Version:     version.Number,
 	}
 }
 
-// Host describes the kind of machine: operating system, architecture, CPUs and Go version. It does not identify the
+// DescribeHost describes the kind of machine: operating system, architecture, CPUs and Go version. It does not identify the
 // machine.
-func Host() string {
+func DescribeHost() string {
 	return fmt.Sprintf("%s/%s, %d CPUs, %s", runtime.GOOS, runtime.GOARCH, runtime.NumCPU(), runtime.Version())
 }
 

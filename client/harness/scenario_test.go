@@ -24,8 +24,11 @@ import (
 	"paxbank/client/input/plan"
 	"paxbank/client/judge/result"
 	"paxbank/client/nodes/runner"
+	"paxbank/client/nodes/running"
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 	"paxbank/client/report"
+	"paxbank/client/report/mergedlog"
 	"paxbank/client/support/load"
 	"paxbank/client/support/sandbox"
 	"paxbank/internal/testenv"
@@ -184,14 +187,13 @@ func (r *scriptedRun) options(t *testing.T, interrupt func()) Options {
 		Dir: r.dir, Overlap: has("overlap"), Once: has("once"), Graded: has("graded"),
 		Progress:      r.showProgress,
 		Machine:       scriptedMachine{r},
-		startScripted: r.startNodes,
-		contention:    r.measureContention,
-		delay:         r.measureDelay,
-		processors:    2,
+		Host:          &scriptedHost{run: r, probe: running.Local{}.Probe},
 		EndsAtFailure: has("fail fast"),
 	}
-	o.Stalled = func(set *plan.Set, facts *record.Stall, _ time.Duration) {
-		r.log("paxbank", "shows the stall of set %d, which has lasted %s", set.Number, time.Duration(facts.For).Round(time.Second))
+	o.Facts = func(e events.Event) {
+		if stalled, isStall := e.(events.Stalled); isStall {
+			r.log("paxbank", "shows the stall of set %d, which has lasted %s", stalled.Set, time.Duration(stalled.Facts.For).Round(time.Second))
+		}
 	}
 	o.Attach = has("attach")
 	o.Notice = func(text string) {
@@ -224,7 +226,6 @@ func (r *scriptedRun) options(t *testing.T, interrupt func()) Options {
 			t.Fatal(err)
 		}
 		o.Console = description
-		o.ConsoleHost = r.startConsole
 		o.Sandbox = &sandbox.Policy{Mode: sandbox.None, Work: t.TempDir()}
 	}
 	return o
@@ -258,7 +259,22 @@ func (r *scriptedRun) machineIsBusy() bool {
 	return time.Since(r.began) < r.script.duration("machine is busy until")
 }
 
-func (r *scriptedRun) measureContention() float64 {
+// scriptedHost is the Host of a scriptedRun.
+type scriptedHost struct {
+	run   *scriptedRun
+	probe func(dir string) error
+}
+
+func (h *scriptedHost) Probe(dir string) error                             { return h.probe(dir) }
+func (h *scriptedHost) Consoles() operator.StartHost                       { return h.run.startConsole }
+func (h *scriptedHost) Follow(string, *mergedlog.Live) *mergedlog.Follower { return nil }
+func (h *scriptedHost) Processors() float64                                { return 2 }
+func (h *scriptedHost) Copies(running.Processes) int {
+	return h.run.script.number("room for copies", 1)
+}
+
+func (h *scriptedHost) Contention() float64 {
+	r := h.run
 	time.Sleep(10*time.Millisecond + 101*time.Nanosecond)
 	if r.machineIsBusy() {
 		return 8
@@ -266,7 +282,8 @@ func (r *scriptedRun) measureContention() float64 {
 	return 1
 }
 
-func (r *scriptedRun) measureDelay(*load.Watch, time.Time) load.Delay {
+func (h *scriptedHost) Delay(*load.Watch, time.Time) load.Delay {
+	r := h.run
 	switch {
 	case r.script.has("console is held up", "briefly"):
 		return load.ShortDelay

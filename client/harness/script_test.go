@@ -108,6 +108,11 @@ func (s script) plan(t *testing.T) *plan.Plan {
 			t.Fatal(err)
 		}
 	}
+	if s.has("options", "attach") {
+		for i := range p.Sets {
+			p.Sets[i].Topology.Clusters[0].Nodes[0].Address = scriptedAddress
+		}
+	}
 	return p
 }
 

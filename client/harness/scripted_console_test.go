@@ -105,6 +105,7 @@ func (c *scriptedConsole) obey(ctx context.Context, line string, gains map[int]i
 	case "loses the credit":
 		gains[item] -= amount
 	case "crashes":
+		c.print("Traceback (most recent call last):\n  File \"bank.py\", line 7, in pay\n    x\nKeyError: 3\n")
 		c.crashed.Store(true)
 	}
 }

@@ -10,40 +10,59 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
+	"paxbank/client/nodes/launch"
 	"paxbank/client/nodes/progress"
 	"paxbank/client/nodes/runner"
+	"paxbank/client/nodes/running"
+	"paxbank/client/nodes/stall"
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 	"paxbank/client/support/crashlog"
+	"paxbank/internal/auth"
 	"paxbank/internal/clock"
+	"paxbank/internal/topology"
 )
 
 // scriptedNodes stands in for the processes of a bank and for their runner. It does what a script says.
 type scriptedNodes struct {
-	nodeProcesses // nil: the methods that are missing below must not be called
+	running.Processes // nil: the methods that are missing below must not be called
 
-	run     *scriptedRun
-	number  int // of this start, from 1
-	options runner.Options
+	run      *scriptedRun
+	number   int // of this start, from 1
+	options  runner.Options
+	topology *topology.Topology
 
 	balances   map[int64]int64 // of the items that transfers have changed
 	backlogged bool
 }
 
-// startNodes takes 200 ms to start nodes, or to fail.
-func (r *scriptedRun) startNodes(ctx context.Context, o runner.Options) (nodeProcesses, setRunner, error) {
-	nodes := &scriptedNodes{run: r, number: r.count("start"), options: o, balances: map[int64]int64{}}
-	o.Progress("starting")
+// scriptedAddress is not on this machine, so no proxy is put before it. Nobody connects to it.
+const scriptedAddress = "scripted.invalid:1"
+
+// Start takes 200 ms to start nodes, or to fail.
+func (h *scriptedHost) Start(ctx context.Context, config launch.Config) (running.Processes, error) {
+	r := h.run
+	placed := *config.Topology
+	placed.Clusters = []topology.Cluster{{ID: "c1", Nodes: []topology.Node{{ID: "n1", Address: scriptedAddress}}}}
+	nodes := &scriptedNodes{run: r, number: r.count("start"), topology: &placed, balances: map[int64]int64{}}
 	nodes.spend(ctx, 200*time.Millisecond)
+
 	if r.script.nth("starts", nodes.number, "works") == "fails" {
 		nodes.log("fail to start")
-		return nil, nil, errors.New("n1 exited at once")
+		return nil, errors.New("n1 exited at once")
 	}
-
 	nodes.log("have started")
-	if r.script.has("options", "attach") {
-		return nil, nodes, nil
+	return nodes, nil
+}
+
+// NewRunner returns the nodes, which are their own runner.
+func (h *scriptedHost) NewRunner(o runner.Options) (SetRunner, error) {
+	nodes, isStarted := o.Processes.(*scriptedNodes)
+	if !isStarted {
+		nodes = &scriptedNodes{run: h.run, number: h.run.count("start"), balances: map[int64]int64{}}
 	}
-	return nodes, nodes, nil
+	nodes.options = o
+	return nodes, nil
 }
 
 func (n *scriptedNodes) log(format string, args ...any) {
@@ -57,10 +76,14 @@ func (n *scriptedNodes) spend(ctx context.Context, d time.Duration) {
 	time.Sleep(time.Duration(n.number*n.number) * 1009 * time.Nanosecond)
 }
 
-func (n *scriptedNodes) Ended() map[string]string { return nil }
-func (n *scriptedNodes) PID(string) int           { return 1000 + n.number }
-func (n *scriptedNodes) Copies() int              { return n.run.script.number("room for copies", 1) }
-func (n *scriptedNodes) Backlogged() bool         { return n.backlogged }
+func (n *scriptedNodes) Ended() map[string]string     { return nil }
+func (n *scriptedNodes) PID(string) int               { return 1000 + n.number }
+func (n *scriptedNodes) Topology() *topology.Topology { return n.topology }
+func (n *scriptedNodes) Access() *auth.Access         { return nil }
+func (n *scriptedNodes) OnExit(func(launch.Exit))     {}
+func (n *scriptedNodes) Elsewhere() (string, bool)    { return "", false }
+func (n *scriptedNodes) OwesReset() bool              { return false }
+func (n *scriptedNodes) Backlogged() bool             { return n.backlogged }
 
 func (n *scriptedNodes) ProcessorTime() time.Duration {
 	return time.Since(n.run.began) * time.Duration(n.run.script.number("percent of a processor for each copy", 0)) / 100
@@ -75,11 +98,11 @@ func (n *scriptedNodes) Dumped() []string { return []string{"n1"} }
 
 // stall lets a set take its time without progress, and reports that as the runner does.
 func (n *scriptedNodes) stall(ctx context.Context, set int, takes time.Duration, isSlow bool) {
-	n.spend(ctx, progress.StallAfter)
-	n.options.Stalled(set, &record.Stall{For: record.Duration(progress.StallAfter)}, takes-progress.StallAfter)
-	for left := takes - progress.StallAfter; left > 0 && ctx.Err() == nil; left -= time.Second {
+	n.spend(ctx, stall.Shown)
+	n.options.Events.Send(events.Stalled{Set: set, Facts: &record.Stall{For: record.Duration(stall.Shown)}, FailsIn: takes - stall.Shown})
+	for left := takes - stall.Shown; left > 0 && ctx.Err() == nil; left -= time.Second {
 		if isSlow {
-			n.options.SlowAnswers()
+			n.options.Events.Send(events.SlowAnswers{})
 		}
 		n.spend(ctx, time.Second)
 	}
@@ -119,7 +142,7 @@ func (n *scriptedNodes) RunSet(ctx context.Context, set testset.Set) (record.Set
 	o := &n.options
 	behavior, takes := n.run.script.execution(set.Number, n.run.count(fmt.Sprint("set ", set.Number)))
 	n.run.logDetail(fmt.Sprint("nodes ", n.number), "begin set %d", set.Number)
-	o.Progress(fmt.Sprint("running set ", set.Number))
+	o.Events.Progress(fmt.Sprint("running set ", set.Number))
 
 	started := time.Since(o.Started)
 	if isSlow := behavior == "stalls under load"; isSlow || behavior == "stalls" {
@@ -210,7 +233,7 @@ func (n *scriptedNodes) misbehave(r *record.Set, behavior string) error {
 	case "leaves a backlog":
 		n.backlogged = true
 	case "gives a notice":
-		n.options.Notice("the nodes offer no views")
+		n.options.Events.Notice("the nodes offer no views")
 	case "cannot be reset":
 		undoTransfer(outcome.Unknown)
 		return runnerError{"n1 cannot be reset", &runner.NodesError{}}

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -14,10 +15,16 @@ import (
 type setEnd struct {
 	balances map[int64]int64 // of the items that the record shows
 	failed   bool
+	// before is what a console had shown before the set, on which its verdict rests too.
+	before *record.Conduct
 }
 
 func endOf(a *attempt) setEnd {
-	return setEnd{balances: prevailingBalances(&a.record), failed: a.verdict.Verdict == result.Fail}
+	end := setEnd{balances: prevailingBalances(&a.record), failed: a.verdict.Verdict == result.Fail}
+	if console := a.record.Console; console != nil {
+		end.before = cmp.Or(console.Before, &record.Conduct{})
+	}
+	return end
 }
 
 // differenceOf says how a replay of the set has ended otherwise, or returns "". inBalances is false if it has only
@@ -31,8 +38,7 @@ func (e setEnd) differenceOf(replayed *attempt) (difference string, inBalances b
 		}
 	}
 
-	// A console's verdict also rests on what it has printed in other sets, which are the later ones by now.
-	failedAnew := end.failed && !e.failed && replayed.record.Console == nil
+	failedAnew := end.failed && !e.failed
 	for _, check := range replayed.verdict.Checks {
 		if failedAnew && check.Verdict == result.Fail {
 			return result.CheckLine(&check), false

@@ -44,6 +44,7 @@ func (j *setJudge) judgeExecuted(position int, executed *record.Set, failure err
 	executed.Rules = cmp.Or(executed.Rules, j.options.courseRules(j.plan)) // the course's own rules
 	executed.Departure = j.keptBalances.deviationBefore(position)          // why it began with unplanned balances, or ""
 	executed.BadReplays = j.keptBalances.badReplays[executed.Set.Number]
+	executed.FailedInReplay = j.keptBalances.failedInReplay[executed.Set.Number]
 	set := *j.withOriginalItemsAndHistory(executed)
 
 	// Judging is heavy work, so it waits for a turn in which no other set is timing a command. The turn begins only

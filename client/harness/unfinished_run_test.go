@@ -95,7 +95,7 @@ func TestAFullDiskIsNotHeldAgainstTheBank(t *testing.T) {
 				time.AfterFunc(100*time.Millisecond, func() { filled.Store(true) })
 				return Go, nil
 			}
-			o.probeDisk = func(string) error {
+			o.Host.(*scriptedHost).probe = func(string) error {
 				if !filled.Load() {
 					return nil
 				}

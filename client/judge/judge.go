@@ -1,9 +1,12 @@
 package judge
 
 import (
+	"slices"
+
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/diagnosis"
 	"paxbank/client/judge/examine"
+	"paxbank/client/judge/gap"
 	"paxbank/client/judge/onconsole"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
@@ -65,10 +68,22 @@ func Run(sets []record.Set, expected []testset.Expectation) []result.SetVerdict 
 	return verdicts
 }
 
-// ReviseExplanations revises the causes and statements in the verdicts of a run, by what all its sets so far show
+// ReviseExplanations revises the causes, statements and doubts in the verdicts of a run, by what all its sets so far show
 // together. Call it after each set is judged. The three lists are by set. Verdicts and points do not change.
 func ReviseExplanations(sets []record.Set, findings []Findings, verdicts []result.SetVerdict) {
 	diagnosis.Revise(sets, func(set int) *examine.Judgement { return findings[set].judgement() }, verdicts)
+	doubtReplayed(sets[len(sets)-1].FailedInReplay, verdicts)
+}
+
+// doubtReplayed adds a doubt to the passes of the sets with some numbers, which have failed when they ran again.
+func doubtReplayed(numbers []int, verdicts []result.SetVerdict) {
+	doubt := gap.Replay.Count(1)
+	for i := range verdicts {
+		v := &verdicts[i]
+		if v.Verdict == result.Pass && slices.Contains(numbers, v.Set) && !slices.ContainsFunc(v.NotJudged, gap.Gap.IsReplay) {
+			v.NotJudged = append(slices.Clip(v.NotJudged), doubt)
+		}
+	}
 }
 
 // Diagnose explains a stored set again. The result has only causes and statements, and no checks. earlier are the sets

@@ -1,6 +1,6 @@
 // Package record contains the record of a run: what was executed, the outcome of every
 // command, and the state that every node reported afterwards. The runner creates it;
-// checks, reports and regrading read it. It has facts and no verdicts.
+// checks, reports and regrading read it. It has facts, and what limits their proof, but no verdicts.
 //
 //	Run → Set → Call   a command and its outcome
 //	          → Event  a fault, a reset, a process that exited

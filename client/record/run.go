@@ -106,6 +106,8 @@ type Set struct {
 	Leaders []string `json:"leaders,omitzero"`
 	// Crashed are the nodes whose process ended by itself, with how.
 	Crashed map[string]string `json:"crashed,omitzero"`
+	// Crashes have the exceptions of those that paxbank saw end, and of a console's processes.
+	Crashes []Crash `json:"crashes,omitzero"`
 	// Exception quotes one that a node has printed during the set, as in `n2 printed "KeyError: 7"`. It is only a hint.
 	Exception string `json:"exception,omitzero"`
 	// Stall is what paxbank saw when the bank made no progress. It is nil if every stall of the set has ended.
@@ -166,6 +168,8 @@ type Set struct {
 
 	// BadReplays are sentences on the earlier sets that went wrong when they ran again for this attempt, with kept balances.
 	BadReplays []string `json:"bad_replays,omitzero"`
+	// FailedInReplay are the numbers of those among them that had not failed before, and did then.
+	FailedInReplay []int `json:"failed_in_replay,omitzero"`
 	// Earlier are the attempts of this set that do not count. This record is that of the next one.
 	Earlier []Attempt `json:"earlier_tries,omitzero"`
 
@@ -300,6 +304,14 @@ type Call struct {
 	// FirstRefusalAt is when it came.
 	FirstRefusal   outcome.Outcome
 	FirstRefusalAt time.Duration
+}
+
+// WhyNotSent returns a text such as "not sent: the set had already failed", or "" if the call was sent.
+func (c *Call) WhyNotSent() string {
+	if c.Attempts == 0 && strings.HasPrefix(c.Message, "not sent: ") {
+		return c.Message
+	}
+	return ""
 }
 
 // Withhold notes that paxbank has not sent a call, because the bank had stopped answering or the set was lost.

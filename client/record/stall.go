@@ -140,16 +140,31 @@ type FailedCalls struct {
 	Total int `json:"total"`
 }
 
-// Crash is a node whose process has ended by itself, as it is shown at once.
+// Crash is a process that has ended by itself. These are facts for people: no verdict depends on them.
 type Crash struct {
-	Node string
+	Node string `json:"node"`
+	// At is the time of the run at which paxbank saw the end of a node.
+	At Duration `json:"at_us,omitzero"`
 	// Reason is how the process has ended. Exception has the lines with its exception and the student's file and line.
-	Reason    string
-	Exception []string
+	Reason    string   `json:"reason"`
+	Exception []string `json:"exception,omitzero"`
 	// Status is the exit status alone, or "". PrintedLater is the last line that follows the exception, or "".
-	Status, PrintedLater string
-	// Log is the path of its log.
-	Log string
+	Status       string `json:"status,omitzero"`
+	PrintedLater string `json:"printed_later,omitzero"`
+	// Log is the path of its log, while the run lasts.
+	Log string `json:"-"`
 	// OfConsole says that Node names a process of a console, which need not be a node.
-	OfConsole bool
+	OfConsole bool `json:"of_console,omitzero"`
+}
+
+// OpenAt returns the commands of the test set that had been sent at a time of the run, and had no outcome yet.
+func (s *Set) OpenAt(at Duration) (open []*Call) {
+	for i := range s.Calls {
+		c := &s.Calls[i]
+		isOpen := c.Start <= time.Duration(at) && (time.Duration(at) <= c.End || !c.Outcome.Definite())
+		if isOpen && c.Command.Line > 0 && c.WhyNotSent() == "" {
+			open = append(open, c)
+		}
+	}
+	return open
 }

@@ -65,7 +65,7 @@ func (s *GradedSet) blocks() []block {
 	}
 	b := &blocks{}
 	p := &printer{w: b}
-	p.hangSection(set, &s.SetVerdict)
+	p.endingSections(set, &s.SetVerdict)
 	p.possibleBalances(s)
 	p.call(func() error { return PrintTransactions(b, set, Options{}) })
 	p.balances(set)
@@ -135,7 +135,7 @@ func (s *GradedSet) printed() string {
 	var b strings.Builder
 	p := &printer{w: &b}
 	p.printf("Tables of set %d\n", s.Set)
-	p.hangSection(set, &s.SetVerdict)
+	p.endingSections(set, &s.SetVerdict)
 	p.call(func() error { return PrintTransactions(&b, set, Options{}) })
 	p.balances(set)
 	p.call(func() error { return printDB(&b, set, maxRows, wrongItemsOf(set, &s.SetVerdict)) })

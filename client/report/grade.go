@@ -52,6 +52,8 @@ type Grade struct {
 	ForStudents bool
 	// ClassPage is the URL of the class page. Only the page for staff has it, which then says that it is not for students.
 	ClassPage string
+	// PageDir is the directory of a page for staff, which links to the logs below it.
+	PageDir string
 }
 
 // Visibility specifies when students can see a section, as defined by Gradescope.

@@ -8,6 +8,8 @@ import (
 	"html/template"
 	"io"
 	"math"
+	"net/url"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -19,7 +21,7 @@ import (
 var htmlSource string
 
 var htmlTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
-	"code": CodeHTML, "sentence": sentence, "logLine": logLine,
+	"code": CodeHTML, "linked": linkedCode, "linkedText": LinkLogs, "sentence": sentence, "logLine": logLine,
 	"legend": func() string { return statementLegend },
 }).Parse(expectedRowsSource + htmlSource))
 
@@ -29,7 +31,7 @@ type (
 		Title, Bank, Score, Tally string
 		Verdict                   result.Verdict // of a run; "" for a graded submission, whose result is its score
 		Viewer                    interactive
-		Note, ClassPage           string
+		Note, ClassPage, Logs     string
 		Mistakes                  []mistake
 		More                      int // mistakes that are not listed
 		NotJudged                 []string
@@ -61,6 +63,8 @@ type (
 		Excerpts               []outputExcerpt
 		Tried                  []string
 		About, Again, Failures string
+		// Ending has its crashes and its hang. Logs leads from the page to its run directory, or is "".
+		Ending, Logs string
 		// Diagram is the position of the set in the data of the viewer, if Drawn.
 		Diagram int
 		Drawn   bool
@@ -109,7 +113,7 @@ func htmlPageOf(g *Grade) *htmlPage {
 		page.Mistakes, page.More = list, more
 	}
 	if g.Submission == "" { // a run has the table Performance
-		page.Verdict = g.Verdict
+		page.Verdict, page.Logs = g.Verdict, g.pathToLogs("")
 	} else {
 		page.Facts = g.leaderboardFacts()
 	}
@@ -123,6 +127,7 @@ func htmlPageOf(g *Grade) *htmlPage {
 		section := htmlSection{Position: i, Output: lines(s.Output, maxOutput), Note: lines(s.Note, maxMessage), rank: s.rank()}
 		for j := range s.Sets {
 			set := htmlSetOf(&s.Sets[j])
+			set.Logs = g.pathToLogs(s.Sets[j].Dir)
 			if set.First = &s.Sets[j] == clearest; set.First {
 				set.Log = clearest.log()
 				set.rank, section.rank = rankClearest, rankClearest
@@ -146,6 +151,18 @@ func htmlPageOf(g *Grade) *htmlPage {
 	}
 	slices.SortStableFunc(page.Sections, func(a, b htmlSection) int { return cmp.Compare(a.rank, b.rank) })
 	return page
+}
+
+// pathToLogs returns the path from the page to a run directory, or "" if its reader cannot go there, as a student cannot.
+func (g *Grade) pathToLogs(dir string) string {
+	if g.Submission == "" {
+		return "./"
+	}
+	relative, err := filepath.Rel(g.PageDir, dir)
+	if g.PageDir == "" || err != nil || !filepath.IsLocal(relative) {
+		return ""
+	}
+	return (&url.URL{Path: "./" + filepath.ToSlash(relative) + "/"}).EscapedPath()
 }
 
 func (g *Grade) leaderboardFacts() (facts [][2]string) {
@@ -203,7 +220,7 @@ func htmlSetOf(s *GradedSet) htmlSet {
 	}
 	if set.Open {
 		set.Differing, set.Excerpts = s.differing(), s.excerpts()
-		set.Statements = htmlStatements(s.Statements)
+		set.Statements, set.Ending = htmlStatements(s.Statements), s.ending()
 	}
 	tables := s.blocks()
 	if !set.Open {

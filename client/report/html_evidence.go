@@ -85,7 +85,10 @@ func (s *GradedSet) log() *htmlLog {
 		return nil
 	}
 	all := mergedlog.Read(s.Dir, s.Result.Started)
-	if all == nil {
+	if stall := s.Result.Stall; stall != nil && stall.Hung { // the stacks that follow stand above the log
+		all = slices.DeleteFunc(all, func(l mergedlog.Line) bool { return l.Node != "" && l.At > s.Result.Ended-s.Result.Started })
+	}
+	if len(all) == 0 {
 		return nil
 	}
 	blamed := mergedlog.Blamed(&s.SetVerdict)

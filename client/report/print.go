@@ -60,7 +60,7 @@ func PrintSet(w io.Writer, set *record.Set, v *result.SetVerdict, opts Options) 
 		p.title("Causes")
 		p.causes(set, v, len(v.Causes))
 	}
-	p.hangSection(set, v)
+	p.endingSections(set, v)
 	if len(v.Statements) > 0 {
 		p.title("History of each wrong item")
 		p.statements(v.Statements)

@@ -59,14 +59,6 @@ func (p *printer) hang(lead string, set *record.Set, v *result.SetVerdict, room 
 	p.stacks(set.Stall, room)
 }
 
-// hangSection prints the same under a title, with all stacks.
-func (p *printer) hangSection(set *record.Set, v *result.SetVerdict) {
-	if set.Stall != nil && v.Verdict != result.Pass {
-		p.title("Where the bank made no progress")
-		p.hang("", set, v, allStacks)
-	}
-}
-
 func (p *printer) stallWidth() int { return cmp.Or(columnsOf(p.w), stallColumns) }
 
 func (p *printer) printLines(lines []string) {

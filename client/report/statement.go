@@ -9,6 +9,7 @@ import (
 
 	"paxbank/client/judge/result"
 	"paxbank/client/judge/statement"
+	"paxbank/client/support/textfmt"
 )
 
 // rowWidth limits the text of a row.
@@ -17,7 +18,7 @@ const rowWidth = 160
 // statement prints a statement with at most so many rows and notes. The rows that it blames stay in any case, and
 // so does the note on the logs of two clusters.
 func (p *printer) statement(s *result.Statement, rows, notes int) {
-	p.text("", 0, 2, capitalised(s.Title)+". Its history:")
+	p.text("", 0, 2, textfmt.Capitalized(s.Title)+". Its history:")
 	shown := statement.Excerpt(s.Rows, rows)
 	for kept := rows - 1; len(shown) > rows && kept >= 0; kept-- { // gaps take rows too
 		shown = statement.Excerpt(s.Rows, kept)
@@ -30,13 +31,10 @@ func (p *printer) statement(s *result.Statement, rows, notes int) {
 	}
 	for i, note := range s.Notes {
 		if i < notes || note == s.BothLogs {
-			p.text("  ", 2, 4, capitalised(note)+".")
+			p.text("  ", 2, 4, textfmt.Capitalized(note)+".")
 		}
 	}
 }
-
-// capitalised begins a sentence of a statement. None begins with a name.
-func capitalised(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
 
 // statementColumns returns the header, and what stands before the text of each row. Empty columns are left out.
 func statementColumns(rows []result.Row) []string {

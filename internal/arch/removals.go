@@ -20,7 +20,7 @@ var removals = map[string][]string{
 		"client/cli/console_recording.go: l.dir",
 		"client/console/operator/workspace.go: w.copyParent",
 		"client/console/operator/workspace.go: w.plainDir",
-		"client/grade/toolchain/versions.go: dir",
+		"client/support/toolchain/versions.go: dir",
 		"client/grade/deps/golang.go: scratch",
 		"client/grade/describe.go: o.class.scratch",
 		"client/grade/grader.go: g.scratch",

@@ -25,7 +25,7 @@ var (
 		"client/support/crashlog", "client/support/exit", "client/support/lists", "client/support/textfmt",
 		"client/input/condition", "client/input/course", "client/input/faults", "client/input/outcome", "client/input/owners",
 		"client/input/legacy", "client/input/rowkind", "client/input/setting", "client/input/testset", "client/input/traffic",
-		"client/nodes/failover", "client/nodes/progress",
+		"client/nodes/failover", "client/nodes/progress", "client/nodes/stall", "client/harness/schedule",
 		"client/console/handout", "client/console/recipe", "client/console/emulator", "client/console/settle",
 		"client/console/transcript", "client/console/trust",
 		"client/bench/cost", "client/bench/pace", "client/bench/peak",
@@ -58,7 +58,7 @@ var offline = []string{"client/input/...", "client/record/...", "client/judge/..
 
 // testHelpers are the packages that only tests and developers use.
 var testHelpers = []string{
-	"client/record/recordtest", "client/judge/judgetest", "client/nodes/fakebank",
+	"client/record/recordtest", "client/judge/judgetest", "client/nodes/fakebank", "client/nodes/running/runningtest",
 	"client/report/gradescopetest", "client/harness/harnesstest",
 	"client/grade/gradetest", "client/e2e/...", "internal/arch", "internal/gen/...", "internal/testenv/...",
 }

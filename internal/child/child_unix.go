@@ -55,6 +55,9 @@ func (p *Process) Signal(sig syscall.Signal) error {
 	return nil
 }
 
+// Halt suspends the program's process group with a single call, for a Kill that follows.
+func (p *Process) Halt() { _ = syscall.Kill(-p.cmd.Process.Pid, syscall.SIGSTOP) } // an error means that none is left
+
 // Unbind lets what is left of a program of StartBound outlive this process.
 func (p *Process) Unbind() {
 	if p.watcher != nil {

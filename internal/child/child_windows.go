@@ -99,3 +99,6 @@ func (p *Process) Signal(sig syscall.Signal) error {
 	}
 	return fmt.Errorf("windows has no signal %s", sig)
 }
+
+// Halt ends the program at once, as Kill does.
+func (p *Process) Halt() { p.Kill() }

@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/aclements/go-moremath/stats"
 )
 
 // Throughput is the number of transfers that a program commits in a second, without its fixed time.
@@ -103,16 +105,5 @@ func MeanInterval(values []float64) (mean, half float64) {
 	return mean, t975(len(values)-1) * math.Sqrt(squares/(n-1)/n)
 }
 
-// t975 returns the 0.975 quantile of Student's t distribution. Beyond 30 degrees of freedom, that of the normal
-// distribution differs by less than 4 %.
-func t975(freedom int) float64 {
-	quantiles := [...]float64{
-		12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306, 2.262, 2.228,
-		2.201, 2.179, 2.160, 2.145, 2.131, 2.120, 2.110, 2.101, 2.093, 2.086,
-		2.080, 2.074, 2.069, 2.064, 2.060, 2.056, 2.052, 2.048, 2.045, 2.042,
-	}
-	if freedom > len(quantiles) {
-		return 1.960
-	}
-	return quantiles[freedom-1]
-}
+// t975 returns the 0.975 quantile of Student's t distribution.
+func t975(freedom int) float64 { return stats.InvCDF(stats.TDist{V: float64(freedom)})(0.975) }

@@ -31,8 +31,6 @@ type Setting struct {
 	HeldUp func(since time.Time) bool
 	// Alone waits until nothing else runs, and keeps it so until done is called.
 	Alone func(ctx context.Context) (done func())
-	// Launched is called when `setup` has ended and the processes of a session are about to start. It may be nil.
-	Launched func() (ended func())
 }
 
 // fillDefaults replaces the missing functions that are called without a check.
@@ -74,7 +72,6 @@ func New(o Options, s Setting) *Operator {
 		s.Notice(difference)
 	}
 
-	o.launched = s.Launched
 	c := o.Console
 	// A program that reads another file than `testset` can look like one that is only wrong.
 	first := (s.Kept || c.TestSet != "" || c.Unconfirmed) && !s.OnlyOnDemand

@@ -8,6 +8,7 @@ import (
 
 	"paxbank/client/console/transcript"
 	"paxbank/client/console/trust"
+	"paxbank/client/record/events"
 	"paxbank/client/support/sandbox"
 	"paxbank/internal/topology"
 )
@@ -60,13 +61,15 @@ type Options struct {
 	// StartDeadline, unless 0, replaces the description's deadline for the waits and pauses of a start. A search
 	// shortens that, and a bank that had no time to get ready would fail every candidate.
 	StartDeadline time.Duration
-	// StallListener may be nil. A caller sets it after the start, in which a program may take its time.
-	StallListener StallListener
+	// Events gets the stalls, and may be nil. A caller sets it after the start, in which a program may take its time.
+	Events events.Sink
 	// Host replaces real processes and terminals, for tests. It may be nil.
 	Host StartHost
 
-	watcher  *watcher              // or nil
-	launched func() (ended func()) // Setting.Launched
+	// Launched is called when `setup` has ended and the processes of a session are about to start. It may be nil.
+	Launched func()
+
+	watcher *watcher // or nil
 }
 
 func (o *Options) sandboxed() bool { return o.Sandbox != nil && o.Sandbox.Mode != sandbox.None }

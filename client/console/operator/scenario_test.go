@@ -132,7 +132,7 @@ func operate(ctx context.Context, o Options, sets []testset.Set, s *stage, seesS
 		return err
 	}
 	if seesStalls {
-		session.StallListener = stallActs{s}
+		session.Events = s.actOnStall
 	}
 	for i := range sets {
 		set := &sets[i]

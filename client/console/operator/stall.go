@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"paxbank/client/console/supervisor"
+	"paxbank/client/nodes/stall"
 	"paxbank/client/record"
 	"paxbank/client/support/crashlog"
 	"paxbank/client/support/lists"
@@ -16,8 +17,6 @@ import (
 // facts for people. Looking at them must change nothing that a wait decides by.
 
 const (
-	// stallAfter is the time without a new line after which a wait is a stall, as it is for nodes.
-	stallAfter = 5 * time.Second
 	// outputCheckInterval is the time between two searches for new lines. A wait that is shorter costs nothing.
 	outputCheckInterval = time.Second
 	// checkedText is how much of each terminal is searched for new lines, and quotedText how much for a quotation.
@@ -26,12 +25,11 @@ const (
 	quotedLines = 2
 )
 
-// StallListener hears of the waits of a set in which no process prints anything new.
-type StallListener interface {
-	// Stalled is called once in such a wait.
-	Stalled(*record.Stall, WaitLimit)
-	// StallEnded is called when that wait is over.
-	StallEnded()
+// Stalled is the event of a wait in which no process prints anything new. It comes once in such a wait, which ends with
+// events.Recovered.
+type Stalled struct {
+	Facts *record.Stall
+	Limit WaitLimit
 }
 
 // WaitLimit says when and how a wait for a prompt ends if nothing changes.
@@ -48,10 +46,11 @@ type stallWatch struct {
 	processes *processes
 	began     time.Time
 
-	lines        map[*terminal]*news
-	checked      time.Time
-	lastProgress time.Time
-	wasReported  bool
+	lines                 map[*terminal]*news
+	checked, lastProgress time.Time
+	watch                 stall.Watch
+	found                 stall.Finding // at the last check
+	wasShown              bool
 }
 
 func newStallWatch(p *processes) *stallWatch {
@@ -59,23 +58,24 @@ func newStallWatch(p *processes) *stallWatch {
 	return &stallWatch{processes: p, began: now, lines: map[*terminal]*news{}, checked: now, lastProgress: now}
 }
 
-// isStalled reports whether no process has printed a new line for some seconds.
-func (s *stallWatch) isStalled() bool {
-	if time.Since(s.checked) >= outputCheckInterval {
-		s.checked = time.Now()
-		for _, t := range s.processes.terminals {
-			s.checkOutput(t)
-		}
+// check looks for new lines now and then, and reports whether the first stall of the wait has just become due.
+func (s *stallWatch) check() (isDue bool) {
+	if time.Since(s.checked) < outputCheckInterval {
+		return false
 	}
-	return s.checked.Sub(s.lastProgress) >= stallAfter
+	s.checked = time.Now()
+	for _, t := range s.processes.terminals {
+		s.checkOutput(t)
+	}
+
+	s.found = s.watch.Step(stall.Observation{Now: s.checked.Sub(s.began), ProgressAt: s.lastProgress.Sub(s.began), IsOwed: true})
+	isDue = s.found.IsDue && !s.wasShown
+	s.wasShown = s.wasShown || isDue
+	return isDue
 }
 
-// reportOnce is true at its first call.
-func (s *stallWatch) reportOnce() bool {
-	isFirst := !s.wasReported
-	s.wasReported = true
-	return isFirst
-}
+// isStalled reports whether no process had printed a new line for some seconds at the last check.
+func (s *stallWatch) isStalled() bool { return s.found.Age >= stall.Shown }
 
 func (s *stallWatch) checkOutput(t *terminal) {
 	if s.lines[t] == nil {

@@ -6,21 +6,22 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/record"
+	"paxbank/client/record/events"
 )
 
-// stallActs tells a stage of each stall, as an act of paxbank.
-type stallActs struct{ stage *stage }
-
-func (l stallActs) Stalled(facts *record.Stall, limit WaitLimit) {
+// actOnStall tells of each stall, as an act of paxbank.
+func (s *stage) actOnStall(e events.Event) {
+	stalled, isStall := e.(Stalled)
+	if !isStall {
+		return
+	}
+	facts, limit := stalled.Facts, stalled.Limit
 	var processes []string
 	for _, p := range facts.Nodes {
 		processes = append(processes, fmt.Sprintf("%s %s %q %q", p.ID, p.Role, p.Exception, p.Printed))
 	}
-	l.stage.act("sees a stall after %q, %s left: %s", facts.Typed, limit.Left.Round(time.Second), strings.Join(processes, ", "))
+	s.act("sees a stall after %q, %s left: %s", facts.Typed, limit.Left.Round(time.Second), strings.Join(processes, ", "))
 }
-
-func (stallActs) StallEnded() {}
 
 func TestStalls(t *testing.T) {
 	const start = "paxbank starts bank\n20s pass\nbank prints \"> \"\npaxbank types \"go\" to bank\n"

@@ -32,8 +32,8 @@ func (s *starter) startAll(ctx context.Context) error {
 	if err := s.setUp(ctx); err != nil {
 		return inField("setup", err)
 	}
-	if s.options.launched != nil {
-		s.processes.callOnClose(s.options.launched())
+	if s.options.Launched != nil {
+		s.options.Launched()
 	}
 	if err := s.startFurther(ctx, beforeServers); err != nil {
 		return err

@@ -58,7 +58,7 @@ func (op *Operator) TestLinePatterns(ctx context.Context, suspects []record.Prin
 func (op *Operator) besideOrInstead() (o Options, possible bool) {
 	o = op.options()
 	o.Dir += "-forms"
-	o.Follow, o.launched = nil, nil // they belong to the running session
+	o.Follow, o.Launched = nil, nil // they belong to the running session
 	if o.Logs != "" {
 		o.Logs = filepath.Join(o.Logs, "calibration")
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 	"paxbank/internal/clock"
 )
 
@@ -87,12 +88,11 @@ func (w *waiter) breakAfter(check time.Duration) time.Duration {
 	return min(4*check, longSilence)
 }
 
-// awaitPrompt waits until a process wants its next command, and answers its questions on the way. If a listener wants
+// awaitPrompt waits until a process wants its next command, and answers its questions on the way. If somebody wants
 // them, it collects the facts of a stall.
 func (w *waiter) awaitPrompt(ctx context.Context, t *terminal, goal promptGoal) error {
 	prompt := newPromptWait(w.options, w.processes, w.router, t, goal)
-	listener := w.options.StallListener
-	if listener == nil {
+	if w.options.Events == nil {
 		return w.awaitWithExtension(ctx, prompt, prompt.isOver)
 	}
 
@@ -100,12 +100,12 @@ func (w *waiter) awaitPrompt(ctx context.Context, t *terminal, goal promptGoal) 
 	err := w.awaitWithExtension(ctx, prompt, func() (bool, error) {
 		over, err := prompt.isOver()
 		goesOn := !over && err == nil
-		if goesOn && watch.isStalled() && !goal.mayTakeLong && watch.reportOnce() {
-			listener.Stalled(watch.facts(t, goal.what), w.limitOf(prompt, time.Since(watch.began)))
+		if goesOn && watch.check() && !goal.mayTakeLong {
+			w.options.Events.Send(Stalled{watch.facts(t, goal.what), w.limitOf(prompt, time.Since(watch.began))})
 		}
 		return over, err
 	})
-	listener.StallEnded()
+	w.options.Events.Send(events.Recovered{})
 
 	_, timedOut := errors.AsType[*TimeoutError](err)
 	interrupted := err != nil && ctx.Err() != nil

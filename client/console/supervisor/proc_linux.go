@@ -1,12 +1,10 @@
 package supervisor
 
 import (
-	"bytes"
-	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 
+	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
 	"paxbank/client/support/procgroup"
@@ -27,11 +25,9 @@ func descendants() []int { return procgroup.Descendants(os.Getpid()) }
 
 func busy() bool {
 	for _, pid := range descendants() {
-		threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", pid))
-		for _, path := range threads {
-			stat, _ := os.ReadFile(path) // it may have ended
-			state := stat[bytes.LastIndexByte(stat, ')')+1:]
-			if bytes.HasPrefix(state, []byte(" R")) || bytes.HasPrefix(state, []byte(" D")) {
+		threads, _ := procfs.AllThreads(pid) // it may have ended
+		for _, thread := range threads {
+			if stat, _ := thread.Stat(); stat.State == "R" || stat.State == "D" {
 				return true
 			}
 		}

@@ -20,6 +20,7 @@ import (
 	"paxbank/client/harness"
 	"paxbank/client/input/plan"
 	"paxbank/client/input/testset"
+	"paxbank/client/report/mergedlog"
 	"paxbank/client/support/sandbox"
 	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
@@ -141,7 +142,7 @@ func (p *project) run(description string) (res *harness.Result, err error) {
 	p.results = p.TempDir()
 	session, o := p.options(description), p.Options
 	o.Implementation, o.Dir = harness.Implementation{Console: session.Console, Sandbox: p.policy}, p.results
-	o.Once, o.ConsoleHost = true, session.Host
+	o.Once, o.Host = true, replayingMachine{session: session.Host}
 	p.inItsTime(func(ctx context.Context) { res, err = harness.Run(ctx, p.plan, o) })
 	return res, err
 }
@@ -496,3 +497,14 @@ func TestWrongBankFailsWhileItsClientHangs(t *testing.T) {
 	description, _, _ := strings.Cut(habits{where: "menu", end: "hangs"}.description("twice"), "on_timeout")
 	newVirtualProject(t, oneSet, nil).expect(description+"deadline: 5s", "fail")
 }
+
+// replayingMachine is this machine, with a recorded session in place of a console's processes.
+type replayingMachine struct {
+	harness.ThisMachine
+	session operator.StartHost
+}
+
+func (m replayingMachine) Consoles() operator.StartHost { return m.session }
+
+// Follow follows nothing, since the clock of the session does not fit the merged log.
+func (replayingMachine) Follow(string, *mergedlog.Live) *mergedlog.Follower { return nil }

@@ -10,8 +10,8 @@ import (
 	"paxbank/client/grade/intake"
 	"paxbank/client/grade/machine"
 	"paxbank/client/grade/suite"
-	"paxbank/client/grade/toolchain"
 	"paxbank/client/support/sandbox"
+	"paxbank/client/support/toolchain"
 )
 
 // Copy is the copy of one submission in which it is built, and from which its programs run.

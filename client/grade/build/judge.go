@@ -9,9 +9,9 @@ import (
 	"paxbank/client/grade/deps/downloadproxy"
 	"paxbank/client/grade/score"
 	"paxbank/client/grade/suite"
-	"paxbank/client/grade/toolchain"
 	"paxbank/client/support/crashlog"
 	"paxbank/client/support/sandbox"
+	"paxbank/client/support/toolchain"
 )
 
 // facts are all that decides about a failed build. docs/reference/dependencies.md has the rule.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/grade/toolchain"
+	"paxbank/client/support/toolchain"
 )
 
 // firstLine returns the first line of a submitted file, cut to the longest that a #! line can be.

@@ -49,15 +49,6 @@ func HashPath(sum hash.Hash, path string) error {
 // ScratchPrefix begins the names of the temporary directories of gradings.
 const ScratchPrefix = "paxbank-grade-"
 
-// MakeScratch is os.MkdirTemp for the programs of a submission, which may run as another user and must enter it.
-func MakeScratch(dir, prefix string) (string, error) {
-	made, err := os.MkdirTemp(dir, prefix)
-	if err != nil {
-		return "", err
-	}
-	return made, os.Chmod(made, 0o711)
-}
-
 // GlobEscape makes the characters of a path ordinary ones for filepath.Glob.
 var GlobEscape = strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`)
 

@@ -13,12 +13,12 @@ import (
 	"paxbank/client/grade/disk"
 	"paxbank/client/grade/score"
 	"paxbank/client/grade/suite"
-	"paxbank/client/grade/toolchain"
 	"paxbank/client/harness/regrade"
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/report"
+	"paxbank/client/support/toolchain"
 )
 
 // StaffFile is the full report, including hidden sections.
@@ -39,7 +39,7 @@ func Write(g *score.Grade, s *suite.Suite, dir string) (notes []string, err erro
 	shown := forStudents(g, s, all)
 	public := visibleOnly(g, s, shown)
 	forStaff := *all
-	forStaff.ClassPage = classPage
+	forStaff.ClassPage, forStaff.PageDir = classPage, dir
 	file := func(name string, write func(io.Writer, *report.Grade) error, model *report.Grade) disk.Output {
 		return disk.Output{Name: name, Write: func(w io.Writer) error { return write(w, model) }}
 	}

@@ -144,6 +144,12 @@ var doubtfulPasses = []doubtfulPass{
 		},
 	},
 	{
+		score.Review{Cause: "passed, but failed when it was replayed", Next: "That may be a rare mistake, or the load. Grade it with --again on an idle machine."},
+		func(_ *score.SectionRun, set *score.SetRun) bool {
+			return slices.ContainsFunc(set.NotJudged, gap.Gap.IsReplay)
+		},
+	},
+	{
 		score.Review{Cause: "passed, but nothing shows that `LF` stopped a leader", Next: "A bank that ignores `LF` would pass too. Read its code."},
 		func(_ *score.SectionRun, set *score.SetRun) bool {
 			return set.Verdict == result.Pass && slices.ContainsFunc(set.NotJudged, gap.Gap.Doubtful)

@@ -7,6 +7,7 @@ import (
 	"paxbank/client/judge/gap"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
+	"paxbank/client/support/lists"
 	"paxbank/client/support/textfmt"
 )
 
@@ -17,7 +18,7 @@ func SetRunOf(set *record.Set, v *result.SetVerdict) *SetRun {
 		Reached: set.Reached(), Midflight: set.Set.Midflight(), Executed: v.Executed, Idle: v.Idle, Elections: v.Elections,
 	}
 	if set.Console != nil {
-		r.addConsole(set.Console)
+		r.addConsole(set.Console, set.Crashes)
 	}
 
 	leftOut := set.Console != nil && set.Console.Untested
@@ -32,15 +33,25 @@ func SetRunOf(set *record.Set, v *result.SetVerdict) *SetRun {
 	return r
 }
 
-func (r *SetRun) addConsole(c *record.Console) {
+func (r *SetRun) addConsole(c *record.Console, crashes []record.Crash) {
 	r.MissedDeadline, r.Unproven, r.DescriptionWorks = c.Outlasted, len(c.Unproven) > 0, c.Worked
 	r.Doubt, r.NeedsLeaderStop = textfmt.OneLine(c.Doubt), r.hasGap(gap.LeaderStop)
 	if c.Unanswered != "" {
 		r.Unanswered = textfmt.Remarks(textfmt.OneLine(c.Unanswered), textfmt.OneLine(c.Exception), textfmt.OneLine(c.Replies))
 	}
 	if r.Verdict == result.Unknown {
-		r.Output = c.End
+		r.Output = endOfOutput(c, crashes)
 	}
+}
+
+// endOfOutput returns the last lines of a console, and the exceptions that these lack.
+func endOfOutput(c *record.Console, crashes []record.Crash) string {
+	exceptions := []string{c.Exception}
+	if crashes != nil {
+		exceptions = lists.Map(crashes, func(crash record.Crash) string { return strings.Join(crash.Exception, "\n") })
+	}
+	lacking := lists.Filtered(exceptions, func(exception string) bool { return !strings.Contains(c.End, exception) })
+	return strings.Join(textfmt.NonEmpty(append([]string{c.End}, lacking...)...), "\n")
 }
 
 func (r *SetRun) addEarlier(attempts []record.Attempt) {

@@ -10,8 +10,8 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"paxbank/client/grade/deps"
-	"paxbank/client/grade/toolchain"
 	"paxbank/client/support/textfmt"
+	"paxbank/client/support/toolchain"
 	"paxbank/internal/yamlfile"
 )
 

@@ -138,7 +138,7 @@ func (d *Variant) Restore(r *record.Set) record.Set {
 	out.StartBalances, out.StartOwners = renameKeys(r.StartBalances, perm.inverse), renameKeys(r.StartOwners, perm.inverse)
 	out.Borrowed = renameKeys(r.Borrowed, perm.inverse)
 	perm.unfinished(&out)
-	out.Stall = perm.stall(r.Stall, out.Set.Commands)
+	out.Stall, out.Crashes = perm.stall(r.Stall, out.Set.Commands), lists.Map(r.Crashes, withoutLaterLine)
 	if r.Console != nil {
 		out.Console = perm.console(r.Console)
 	}
@@ -245,6 +245,12 @@ func (p *permutation) stall(renamed *record.Stall, commands []testset.Command) *
 		node.Printed = nil
 	}
 	return &out
+}
+
+// withoutLaterLine leaves out what a node has printed after its exception, which may have the renamed items.
+func withoutLaterLine(crash record.Crash) record.Crash {
+	crash.PrintedLater = ""
+	return crash
 }
 
 // unfinished restores the items in what a record says of transfers that are not among its calls, and of locks.

@@ -6,12 +6,14 @@ import (
 	"maps"
 	"path"
 	"path/filepath"
+	"reflect"
 	"slices"
 
 	"paxbank/client/grade/disk"
 	"paxbank/client/grade/score"
 	"paxbank/client/harness"
 	"paxbank/client/input/plan"
+	"paxbank/client/judge/gap"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/report"
@@ -43,4 +45,9 @@ func (w *worker) keepRerun(name string, res *harness.Result) (err error) {
 		err = errors.Join(err, disk.Duplicate(filepath.Join(res.Dir, file), filepath.Join(w.Dir, name, file)))
 	}
 	return err
+}
+
+// isRevised reports whether a later set has refuted the causes that were sent of a verdict, or has cast doubt on it.
+func isRevised(v *result.SetVerdict, sent []result.Cause) bool {
+	return !reflect.DeepEqual(sent, v.Causes) || slices.ContainsFunc(v.NotJudged, gap.Gap.IsReplay)
 }

@@ -12,7 +12,6 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"sync"
 	"syscall"
@@ -278,7 +277,7 @@ func (w *worker) runSets(ctx context.Context, e *End) error {
 	e.Untested = limited || res.Quit
 	for i := range res.Verdicts {
 		e.InSets += res.Run.Sets[i].Ended - res.Run.Sets[i].Started
-		if v := &res.Verdicts[i]; i < len(w.sent) && !reflect.DeepEqual(w.sent[i], v.Causes) { // a later set has refuted a diagnosis
+		if v := &res.Verdicts[i]; i < len(w.sent) && isRevised(v, w.sent[i]) {
 			w.sendSet(&res.Run.Sets[i], v)
 		}
 	}

@@ -49,6 +49,7 @@ const (
 	Views              Kind = "views-not-shown"
 	Rows               Kind = "rows-not-shown"
 	LeaderStop         Kind = "leader-stop-not-shown"
+	Replay             Kind = "failed-in-replay"
 	Moved              Kind = "moved-items"
 	LocalCredits       Kind = "local-credits"
 	Situation          Kind = "situation-not-reached"
@@ -105,6 +106,9 @@ func (g Gap) ForStudents() Gap {
 	g.Remedy = g.reason()
 	return g
 }
+
+// IsReplay reports whether the gap says that a set has failed when it ran again for a later one.
+func (g Gap) IsReplay() bool { return Kind(g.Kind) == Replay }
 
 // Doubtful reports whether the gap says that the bank may have ignored an LF. Staff should look at such a pass.
 func (g Gap) Doubtful() bool { return Kind(g.Kind) == LeaderStop }

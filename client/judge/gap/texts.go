@@ -46,6 +46,11 @@ var gapTexts = map[Kind]gapText{
 		reason: "a console shows only balances and views",
 		staff:  "the others need the contract or an adapter",
 	},
+	Replay: {
+		one: "replay", many: "replays",
+		reason: "the set failed when it ran again to restore the balances for a later one, so its pass is doubtful",
+		staff:  "run it with --repeat on an idle machine",
+	},
 	LeaderStop: {
 		one: "LF", many: "LFs",
 		reason: "nothing shows that it stopped a leader",

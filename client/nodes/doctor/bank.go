@@ -26,11 +26,9 @@ func (s *suite) begin(ctx context.Context) error {
 }
 
 func (s *suite) setUp(ctx context.Context) error {
-	if s.processes != nil {
-		for id := range s.processes.Ended() {
-			if err := s.restart(ctx, id); err != nil {
-				return err
-			}
+	for id := range s.bank.Ended() {
+		if err := s.restart(ctx, id); err != nil {
+			return err
 		}
 	}
 	s.control.Topology = s.top
@@ -124,11 +122,11 @@ func (s *suite) connectAll(ctx context.Context, nodes []*node) error {
 
 // restart restarts an ended node and connects to it.
 func (s *suite) restart(ctx context.Context, id string) error {
-	address, err := s.processes.Restart(ctx, id)
+	address, err := s.bank.Restart(ctx, id)
 	if err != nil {
 		return err
 	}
-	s.top = s.processes.Topology()
+	s.top = s.bank.Topology()
 	i := slices.IndexFunc(s.nodes, func(n *node) bool { return n.id == id })
 	// Also replace the connection when the address is unchanged: the old one may be
 	// waiting for its next attempt to connect.

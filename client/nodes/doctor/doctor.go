@@ -15,6 +15,8 @@ import (
 
 	"paxbank/client/nodes/launch"
 	"paxbank/client/nodes/readiness"
+	"paxbank/client/nodes/running"
+	"paxbank/client/record/events"
 	"paxbank/internal/auth"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
@@ -42,6 +44,8 @@ type Options struct {
 	Progress func(string)
 	// Notice, when set, is called with a sentence that the user should read now.
 	Notice func(string)
+	// Facts, when set, gets the crash of a node.
+	Facts events.Sink
 	// Found, when set, is called with every result as soon as it is final.
 	Found func(*Finding)
 	// Processes, when set, is called with the started processes, and with nil when they have
@@ -56,11 +60,11 @@ const minBalance = 8
 type suite struct {
 	stuck atomic.Bool // a watch has timed out
 	Options
-	top       *topology.Topology // with addresses
-	processes *launch.Processes  // nil with Attach
-	nodes     []*node            // in topology order
-	items     [][2]int64         // two items of each cluster; the first can send
-	from, to  int64              // those of the first cluster
+	top      *topology.Topology // with addresses
+	bank     *running.Bank
+	nodes    []*node    // in topology order
+	items    [][2]int64 // two items of each cluster; the first can send
+	from, to int64      // those of the first cluster
 	// unowned is an item that no cluster owns.
 	unowned int64
 
@@ -118,9 +122,6 @@ func Suits(t *topology.Topology) error {
 func Examine(ctx context.Context, o Options) (*Report, error) {
 	if o.Progress == nil {
 		o.Progress = func(string) {}
-	}
-	if o.Processes == nil {
-		o.Processes = func(*launch.Processes) {}
 	}
 	s := &suite{Options: o, top: o.Topology, findings: map[id]*Finding{}, shown: map[id]bool{}}
 	s.control = &readiness.Bank{
@@ -241,21 +242,18 @@ func pickItems(t *topology.Topology) ([][2]int64, error) {
 }
 
 // open starts the nodes unless they are running, and connects to them.
-func (s *suite) open(ctx context.Context, watch *launch.Watch) error {
-	if !s.Attach {
-		s.Progress(fmt.Sprintf("starting %d nodes", len(s.top.Nodes())))
-		processes, err := launch.Start(ctx, launch.Config{
-			Topology: s.top, Command: s.Command, WorkDir: s.WorkDir, Access: s.Access,
-			LogDir: filepath.Join(s.Dir, "nodes"), DataDir: filepath.Join(s.Dir, "data"), Notice: s.Notice, Watch: watch,
-		})
-		if err != nil {
-			return err
-		}
-		s.processes, s.top, s.Access = processes, processes.Topology(), processes.Access()
-		s.Options.Processes(processes)
-	} else if err := s.Access.Check(ctx, s.top.Nodes()); err != nil {
+func (s *suite) open(ctx context.Context, watch *launch.Watch) (err error) {
+	config := launch.Config{
+		Topology: s.top, Command: s.Command, WorkDir: s.WorkDir, Access: s.Access,
+		LogDir: filepath.Join(s.Dir, "nodes"), DataDir: filepath.Join(s.Dir, "data"), Watch: watch,
+	}
+	spec := running.Spec{Config: config, Attach: s.Attach, OnProcesses: s.Processes}
+	s.bank, err = running.Start(ctx, spec, running.Local{}, events.Screen(s.Progress, s.Notice, s.Facts))
+	if err != nil {
 		return err
 	}
+
+	s.top, s.Access = s.bank.Topology(), s.bank.Access()
 	for c, cl := range s.top.Clusters {
 		for _, tn := range cl.Nodes {
 			n, err := connect(s.Access, tn.ID, tn.Address, c, noticeAdapter(&s.adapter))
@@ -277,18 +275,13 @@ func (s *suite) close() {
 	for _, n := range s.nodes {
 		n.conn.Close()
 	}
-	if s.processes != nil {
-		s.processes.Stop()
-		s.Options.Processes(nil)
-	}
+	s.bank.Close()
+	s.Progress("")
 }
 
 // ended describes the processes that have ended by themselves; "" when there are none.
 func (s *suite) ended() string {
-	if s.processes == nil {
-		return ""
-	}
-	ended := s.processes.Ended()
+	ended := s.bank.Ended()
 	var parts []string
 	for _, id := range slices.Sorted(maps.Keys(ended)) {
 		parts = append(parts, (&launch.CrashError{Node: id, Reason: ended[id]}).Error())

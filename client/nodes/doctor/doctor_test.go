@@ -54,8 +54,8 @@ func small(t *testing.T) *topology.Topology {
 	return top
 }
 
-// running starts the nodes of our server without configuring them.
-func running(t *testing.T) *topology.Topology {
+// startedNodes starts the nodes of our server without configuring them.
+func startedNodes(t *testing.T) *topology.Topology {
 	t.Helper()
 	dir := t.TempDir()
 	// The check suite attaches to them, so they run without a control token.
@@ -138,7 +138,7 @@ func TestMissingL2IsNotGraded(t *testing.T) {
 			want[p.id] = Missing
 		}
 	}
-	r := examine(t, running(t), interceptors)
+	r := examine(t, startedNodes(t), interceptors)
 	expect(t, r, want)
 	if !r.Sound() {
 		t.Errorf("not sound: %v", r.Levels)
@@ -156,7 +156,7 @@ func TestMissingL2IsNotGraded(t *testing.T) {
 func TestFailedWithoutReasonIsAccepted(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
-	r := examine(t, running(t), interceptors{"Submit": changed(func(_ string, r *pb.TransactionReply) {
+	r := examine(t, startedNodes(t), interceptors{"Submit": changed(func(_ string, r *pb.TransactionReply) {
 		switch r.GetResult() {
 		case pb.Result_RESULT_INSUFFICIENT_FUNDS, pb.Result_RESULT_ABORTED, pb.Result_RESULT_UNAVAILABLE:
 			r.Result, r.Final = pb.Result_RESULT_FAILED, false
@@ -173,7 +173,7 @@ func TestFailedWithoutReasonIsAccepted(t *testing.T) {
 func TestL0Alone(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
-	real := running(t)
+	real := startedNodes(t)
 	interceptors := interceptors{"Configure": absent, "SetLive": absent, "Database": absent, "Balance": absent}
 	direct := map[string]*node{}
 	for c, cl := range real.Clusters {
@@ -228,7 +228,7 @@ func TestWrongAnswersAreFound(t *testing.T) {
 			return r, err
 		}
 	}
-	r := examine(t, running(t), interceptors{
+	r := examine(t, startedNodes(t), interceptors{
 		"Submit": changed(func(_ string, r *pb.TransactionReply) {
 			switch r.GetResult() {
 			case pb.Result_RESULT_COMMITTED:
@@ -295,7 +295,7 @@ func TestWrongEffectsAreFound(t *testing.T) {
 	t.Parallel()
 	var mu sync.Mutex
 	seen := map[uint64]int{}
-	r := examine(t, running(t), interceptors{
+	r := examine(t, startedNodes(t), interceptors{
 		// Give a resent request a new timestamp, so that it is executed again.
 		"Submit": func(_ string, m proto.Message, call func(proto.Message) (proto.Message, error)) (proto.Message, error) {
 			q := m.(*pb.TransactionRequest)
@@ -345,7 +345,7 @@ func TestNoNodeCanBeConfigured(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	var calls atomic.Int32
-	r := examine(t, running(t), interceptors{"Configure": func(string, proto.Message, func(proto.Message) (proto.Message, error)) (proto.Message, error) {
+	r := examine(t, startedNodes(t), interceptors{"Configure": func(string, proto.Message, func(proto.Message) (proto.Message, error)) (proto.Message, error) {
 		calls.Add(1)
 		return nil, status.Error(codes.Internal, "out of order")
 	}})

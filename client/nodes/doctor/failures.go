@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"paxbank/client/nodes/readiness"
+	"paxbank/client/nodes/running"
+	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -304,7 +306,7 @@ func (s *suite) transferToLostCluster(ctx context.Context) {
 
 // restarting kills all processes and restarts them.
 func (s *suite) restarting(ctx context.Context) error {
-	if s.processes == nil {
+	if s.bank.Processes == nil {
 		s.notApplicable("the nodes were not started here", restarts)
 		return nil
 	}
@@ -312,10 +314,8 @@ func (s *suite) restarting(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, n := range s.nodes {
-		if err := s.processes.Kill(n.id); err != nil {
-			return err
-		}
+	if err := running.Kill(s.bank.Killer, topology.IDs(s.top.Nodes()), func() {}); err != nil {
+		return err
 	}
 	for _, n := range s.nodes {
 		if err := s.restart(ctx, n.id); err != nil {

@@ -1,11 +1,12 @@
 // Package fakebank is a bank without consensus, for tests of the client: all nodes of a
-// topology in one process, each a real gRPC server on a loopback port, with one shared
+// topology in one process, each a real gRPC server, on a loopback port or in memory, with one shared
 // map of balances. The leader is the first live node of a cluster with a majority, and
 // a transfer is executed at once. Tests make it misbehave through its fields and
 // methods.
 package fakebank
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"net"
@@ -97,6 +98,7 @@ type Bank struct {
 	Plan func(q *pb.PlanRequest) *pb.PlanReply
 
 	topology *topology.Topology
+	listen   Listen
 
 	mu       sync.Mutex
 	nodes    []*Node
@@ -134,16 +136,30 @@ type replica struct {
 	log      []*pb.LogEntry
 }
 
-// Start starts all nodes of t. The caller must stop the bank.
+// Listen opens the port of a node, and returns its address. earlier is the one that it has had, or "".
+type Listen func(id, earlier string) (l net.Listener, address string, err error)
+
+// Start starts all nodes of t on loopback ports. The caller must stop the bank.
 func Start(t *topology.Topology) (*Bank, error) {
-	b := &Bank{requests: map[string]int{}}
+	return StartOn(t, func(_, earlier string) (net.Listener, string, error) {
+		l, err := net.Listen("tcp", cmp.Or(earlier, "127.0.0.1:0"))
+		if err != nil {
+			return nil, "", err
+		}
+		return l, l.Addr().String(), nil
+	})
+}
+
+// StartOn is Start on any network.
+func StartOn(t *topology.Topology, listen Listen) (*Bank, error) {
+	b := &Bank{requests: map[string]int{}, listen: listen}
 	withAddresses := *t
 	withAddresses.Clusters = nil
 	for c, cl := range t.Clusters {
 		copied := topology.Cluster{ID: cl.ID}
 		for _, n := range cl.Nodes {
 			node := &Node{bank: b, id: n.ID, cluster: c, disconnected: make(chan struct{})}
-			if err := node.listen("127.0.0.1:0"); err != nil {
+			if err := node.listen(); err != nil {
 				b.Stop()
 				return nil, err
 			}
@@ -157,12 +173,12 @@ func Start(t *topology.Topology) (*Bank, error) {
 	return b, nil
 }
 
-func (n *Node) listen(address string) error {
-	l, err := net.Listen("tcp", address)
+func (n *Node) listen() error {
+	l, address, err := n.bank.listen(n.id, n.address)
 	if err != nil {
 		return err
 	}
-	n.address = l.Addr().String()
+	n.address = address
 	n.server = grpc.NewServer(n.options()...)
 	pb.RegisterBankServer(n.server, bankService{n: n})
 	pb.RegisterControlServer(n.server, controlService{n: n})
@@ -247,7 +263,7 @@ func (b *Bank) Restart(_ context.Context, id string) (string, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	n := b.node(id)
-	return n.address, n.listen(n.address)
+	return n.address, n.listen()
 }
 
 // Ended returns the nodes that ended by themselves: none.

@@ -31,12 +31,12 @@ type Exit struct {
 	Log string
 }
 
-// OnExit sets the function that hears of each node which ends by itself from now on, in place of the earlier one. It is
-// called once for each end, from any goroutine. nil means none.
+// OnExit adds a function that hears of each node which ends by itself from now on. It is called once for each end, from
+// any goroutine, after those that were added before.
 func (f *Processes) OnExit(report func(Exit)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.onExit = report
+	f.onExit = append(f.onExit, report)
 }
 
 // reportEnd waits for the end of a node, and reports it unless paxbank has ended it.
@@ -44,15 +44,15 @@ func (f *Processes) reportEnd(n *node) {
 	<-n.process.ended()
 
 	f.mu.Lock()
-	onPurpose, report := n.killed || f.stopped, f.onExit
+	onPurpose, listeners := n.killed || f.stopped, f.onExit
 	f.mu.Unlock()
 	if onPurpose {
 		return
 	}
 
 	exit := n.exit()
-	f.cfg.Watch.noteCrash(&CrashError{Node: n.id, Reason: exit.Reason})
-	if report != nil {
+	f.cfg.Watch.NoteCrash(exit)
+	for _, report := range listeners {
 		report(exit)
 	}
 }

@@ -113,7 +113,7 @@ type Processes struct {
 	logs      map[string]*nodeLog // by node; not changed after Start
 	sockets   string              // directory of ListenUnix
 	stopped   bool
-	onExit    func(Exit) // or nil
+	onExit    []func(Exit)
 }
 
 type node struct {
@@ -269,6 +269,16 @@ func (f *Processes) updateTopology() {
 		t.Clusters = append(t.Clusters, topology.Cluster{ID: c.ID, Nodes: nodes})
 	}
 	f.topology = &t
+}
+
+// Halt stops a node at once, for good. Kill has to follow, which also finds the processes that have left its group.
+func (f *Processes) Halt(id string) {
+	if n, err := f.node(id); err == nil && !hasEnded(n.process) {
+		f.mu.Lock()
+		n.killed = true
+		f.mu.Unlock()
+		n.process.halt()
+	}
 }
 
 // Kill sends SIGKILL to a node and returns when its processes have ended. Its data directory

@@ -44,6 +44,8 @@ type process interface {
 	// signal sends a signal to the process and its children. An error means that none is left,
 	// or that none can get it: Windows needs a console for that.
 	signal(sig syscall.Signal) error
+	// halt keeps the process from doing anything more, without a search for its children.
+	halt()
 	// kill kills all of them and waits until the process has ended.
 	kill()
 }
@@ -109,6 +111,8 @@ func (p *plain) exitReason() string {
 }
 
 func (p *plain) signal(sig syscall.Signal) error { return p.all.Signal(sig) }
+
+func (p *plain) halt() { p.all.Halt() }
 
 func (p *plain) kill() {
 	p.killed.Do(p.all.Kill)

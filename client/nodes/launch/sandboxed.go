@@ -15,6 +15,7 @@ type sandboxed struct{ *sandbox.Process }
 
 func (p sandboxed) pid() int               { return p.PID() }
 func (p sandboxed) ended() <-chan struct{} { return p.Done() }
+func (p sandboxed) halt()                  { p.Kill() }
 func (p sandboxed) kill()                  { p.Kill() }
 func (p sandboxed) exitReason() string     { return string(p.Result()) }
 

@@ -25,7 +25,7 @@ type Watch struct {
 	Dir string
 	// EndsOnCrash also ends the command when a node ends by itself. A command that goes on asks Processes.Ended.
 	EndsOnCrash bool
-	// Probe replaces the writing of a block to Dir, for tests.
+	// Probe writes a block to Dir. It is WriteOneBlock if it is nil.
 	Probe func(dir string) error
 
 	// freeBytes replaces the system's count, for tests.
@@ -45,11 +45,7 @@ func (e *FullDiskError) Error() string {
 func (e *FullDiskError) Unwrap() error { return syscall.ENOSPC }
 
 // CrashError says that a node has ended by itself.
-type CrashError struct {
-	Node string
-	// Reason has the exit status and the exception, as Processes.Ended gives them.
-	Reason string
-}
+type CrashError struct{ Exit }
 
 func (e *CrashError) Error() string {
 	return fmt.Sprintf("node %s ended by itself (%s): see nodes/%[1]s.log", e.Node, e.Reason)
@@ -84,21 +80,21 @@ func (w *Watch) CheckDisk() {
 	}
 	probe := w.Probe
 	if probe == nil {
-		probe = writeOneBlock
+		probe = WriteOneBlock
 	}
 	if err := probe(w.Dir); errors.Is(err, errDiskFull) || errors.Is(err, syscall.EDQUOT) {
 		w.end(&FullDiskError{w.Dir})
 	}
 }
 
-// noteCrash looks at the disk first: the node may have died of it, and the first cause stays.
-func (w *Watch) noteCrash(crash *CrashError) {
+// NoteCrash takes the end of a node. It looks at the disk first: the node may have died of it, and the first cause stays.
+func (w *Watch) NoteCrash(exit Exit) {
 	w.CheckDisk()
 	if w.isNearlyFull() {
 		w.end(&FullDiskError{w.Dir})
 	}
 	if w.EndsOnCrash {
-		w.end(crash)
+		w.end(&CrashError{exit})
 	}
 }
 
@@ -111,9 +107,9 @@ func (w *Watch) isNearlyFull() bool {
 	return w.Dir != "" && known && free < crashRoom
 }
 
-// writeOneBlock writes a file and removes it. Unlike a count of the free blocks, that allows for quotas, for inodes and
+// WriteOneBlock writes a file and removes it. Unlike a count of the free blocks, that allows for quotas, for inodes and
 // for the reserve of root.
-func writeOneBlock(dir string) error {
+func WriteOneBlock(dir string) error {
 	const block = 4096
 
 	file, err := os.CreateTemp(dir, ".probe-")

@@ -33,7 +33,7 @@ func TestOnlyAFullDiskEndsTheWatch(t *testing.T) {
 
 func TestTheProbeLeavesNoFile(t *testing.T) {
 	dir := t.TempDir()
-	err := writeOneBlock(dir)
+	err := WriteOneBlock(dir)
 	if left, _ := filepath.Glob(filepath.Join(dir, "*")); err != nil || left != nil {
 		t.Errorf("error %v, files %q", err, left)
 	}
@@ -98,7 +98,7 @@ func TestACrashOnANearlyFullDiskIsBlamedOnTheDisk(t *testing.T) {
 	for free, isFull := range map[uint64]bool{20 << 20: true, 1 << 30: false} {
 		w := &Watch{Dir: t.TempDir(), EndsOnCrash: true, freeBytes: func(string) (uint64, bool) { return free, true }}
 		ctx, stop := w.Start(t.Context())
-		w.noteCrash(&CrashError{Node: "n1"})
+		w.NoteCrash(Exit{Node: "n1"})
 		stop()
 		if cause := context.Cause(ctx); errors.Is(cause, syscall.ENOSPC) != isFull {
 			t.Errorf("with %d bytes free, the cause is %v", free, cause)

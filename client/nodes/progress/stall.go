@@ -6,9 +6,6 @@ import (
 	"time"
 )
 
-// StallAfter is how long a set makes no progress before the user is shown what paxbank sees. That decides nothing.
-const StallAfter = 5 * time.Second
-
 // Stall measures the time since the last progress across all waits of a set. A bank that hangs runs into several waits,
 // one after the other: for a leader, for an answer, and a stuck check. They share the 45 s.
 //

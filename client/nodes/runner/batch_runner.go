@@ -111,7 +111,5 @@ func (b *batchRunner) runCall(ctx context.Context, call *record.Call) *unknownCa
 		endTurn := load.BeginTimedCommand(ctx)
 		defer endTurn()
 	}
-	b.display.observer.Sent(call)
-	defer b.display.observer.Ended(call)
 	return b.sender.run(ctx, call)
 }

@@ -13,6 +13,7 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/nodes/progress"
 	"paxbank/client/nodes/readiness"
+	"paxbank/client/nodes/rpc"
 	"paxbank/client/record"
 	"paxbank/client/support/lists"
 )
@@ -28,6 +29,7 @@ func (r *Runner) closeWithReset(ctx context.Context, set *record.Set) {
 		return // such nodes are replaced
 	}
 
+	r.options.OwesReset = false
 	killedNodes := len(r.nodes.where(func(id string) bool { return r.nodes.killed[id] })) > 0
 	reset := r.newUnrecordedRun(set)
 	stopWatching := reset.stalls.start(ctx)
@@ -47,13 +49,13 @@ func (r *Runner) closeWithReset(ctx context.Context, set *record.Set) {
 	}
 
 	// A right bank on a busy machine may give no answer, but it gives no error.
-	if failedWith(err, codes.DeadlineExceeded) || failedWith(err, codes.Unavailable) {
+	if rpc.FailedWith(err, codes.DeadlineExceeded) || rpc.FailedWith(err, codes.Unavailable) {
 		text := "the nodes could not be reset after the set: " + err.Error()
 		set.Problems = append(set.Problems, record.Problem{Kind: record.NotReset, Text: text})
 		return
 	}
 	refusal := outcome.Violation{Node: "the bank", Call: "Reset", Field: "status", Rule: outcome.RuleReset, Count: 1, Got: err.Error()}
-	if lacksCall(err) {
+	if rpc.LacksCall(err) {
 		refusal.Field = "method"
 	}
 	set.Violations = append(set.Violations, refusal)

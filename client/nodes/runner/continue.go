@@ -18,7 +18,7 @@ import (
 func (r *Runner) Continue(ctx context.Context, set *record.Set, commands []testset.Command) record.Set {
 	changesBank := func(c testset.Command) bool { return c.Kind != testset.Read }
 	r.changedByContinue = r.changedByContinue || slices.ContainsFunc(commands, changesBank)
-	defer r.options.Progress("")
+	defer r.options.Events.Progress("")
 
 	result := copyForFurtherCommands(set, commands)
 	run := r.newSetRun(result)
@@ -70,7 +70,7 @@ func copyForFurtherCommands(set *record.Set, commands []testset.Command) *record
 	result.Events = slices.Clone(set.Events)
 	result.Reshards = slices.Clone(set.Reshards)
 	result.Failovers = slices.Clone(set.Failovers)
-	result.Crashed = maps.Clone(set.Crashed)
+	result.Crashed, result.Crashes = maps.Clone(set.Crashed), slices.Clone(set.Crashes)
 	return &result
 }
 

@@ -10,6 +10,7 @@ import (
 	"paxbank/client/nodes/progress"
 	"paxbank/client/nodes/readiness"
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 )
 
 const (
@@ -22,9 +23,7 @@ const (
 // progressDisplay writes the line that tells the user what the runner is doing. Its methods may be called concurrently.
 type progressDisplay struct {
 	setNumber int
-	// showLine and notice show the user a line that replaces the one before, and a sentence that stays.
-	showLine, notice func(string)
-	observer         Observer
+	events    events.Sink
 
 	// step is the line about the present step. showsWait says that wait, the line of a long wait, stands in its place.
 	step, wait atomic.Value
@@ -36,7 +35,7 @@ func (d *progressDisplay) show(format string, args ...any) {
 	text := fmt.Sprintf("set %d: ", d.setNumber) + fmt.Sprintf(format, args...)
 	d.step.Store(text)
 	if !d.showsWait.Load() {
-		d.showLine(text)
+		d.events.Progress(text)
 	}
 }
 
@@ -45,14 +44,14 @@ func (d *progressDisplay) showWait(missing, outlook string) {
 	text := progress.LongWait{Missing: fmt.Sprintf("set %d: %s", d.setNumber, missing), Outlook: outlook}.String()
 	wasShown := d.showsWait.Swap(true)
 	if d.wait.Swap(text) != text || !wasShown {
-		d.showLine(text)
+		d.events.Progress(text)
 	}
 }
 
 // endWait shows the present step again, if the line of a long wait has stood in its place.
 func (d *progressDisplay) endWait() {
 	if step, hasStep := d.step.Load().(string); d.showsWait.Swap(false) && hasStep {
-		d.showLine(step)
+		d.events.Progress(step)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
 	"paxbank/client/nodes/readiness"
+	"paxbank/client/nodes/rpc"
 	"paxbank/client/record"
 	"paxbank/internal/testenv"
 )
@@ -82,8 +83,8 @@ func TestNodeRejectsConfigure(t *testing.T) {
 	if err := b.Kill("n2"); err != nil {
 		t.Fatal(err)
 	}
-	if err := r.control.configureAgain(t.Context(), "n2"); err == nil || !strings.Contains(readableError(err).Error(), "no process answers at its address") {
-		t.Errorf("without a process: %v", readableError(err))
+	if err := r.control.configureAgain(t.Context(), "n2"); err == nil || !strings.Contains(rpc.Readable(err).Error(), "no process answers at its address") {
+		t.Errorf("without a process: %v", rpc.Readable(err))
 	}
 }
 

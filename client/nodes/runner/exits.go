@@ -8,31 +8,25 @@ import (
 	"time"
 
 	"paxbank/client/nodes/launch"
+	"paxbank/client/nodes/running"
 	"paxbank/client/record"
 )
 
 // exitListener hears at once when the process of a node ends by itself. It lasts for the whole run, and its methods may
 // be called concurrently.
 type exitListener struct {
-	show func(record.Crash)
-
 	mu sync.Mutex
-	// times has the time of each end that no set has recorded yet, by node.
-	times map[string]time.Time
+	// heard has each end that no set has recorded yet, by node.
+	heard map[string]launch.Exit
 	// loss is that of the set which an end would fail, or nil.
 	loss *setLoss
 }
 
 // hear takes the end of a node.
 func (l *exitListener) hear(exit launch.Exit) {
-	l.show(record.Crash{
-		Node: exit.Node, Reason: exit.Reason, Status: exit.Status, Exception: exit.Exception,
-		PrintedLater: exit.PrintedLater, Log: exit.Log,
-	})
-
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.times[exit.Node] = exit.At
+	l.heard[exit.Node] = exit
 	if l.loss != nil {
 		l.loss.declare()
 	}
@@ -45,19 +39,19 @@ func (l *exitListener) failOnExit(loss *setLoss) {
 	l.loss = loss
 }
 
-// takeTime returns when a node has ended, and forgets that.
-func (l *exitListener) takeTime(id string) (at time.Time, isKnown bool) {
+// take returns how a node has ended, and forgets that.
+func (l *exitListener) take(id string) (exit launch.Exit, isKnown bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	at, isKnown = l.times[id]
-	delete(l.times, id)
-	return at, isKnown
+	exit, isKnown = l.heard[id]
+	delete(l.heard, id)
+	return exit, isKnown
 }
 
 // exitMonitor records that the process of a node has crashed: it has ended, and no command of the set has killed it.
 type exitMonitor struct {
 	// processes is nil if paxbank cannot see the processes of the nodes.
-	processes Processes
+	processes running.Killer
 	listener  *exitListener
 	nodes     *nodeStates
 	record    *recorder
@@ -87,17 +81,25 @@ func (m *exitMonitor) recordCrashes() {
 		m.record.set.Crashed[id] = reasons[id]
 
 		text := fmt.Sprintf("the process of node %s exited unexpectedly (%s)", id, reasons[id])
-		m.record.noteAt(m.timeOfExit(id), text)
+		m.record.noteAt(m.keepFactsOf(id), text)
 	}
 }
 
-// timeOfExit returns when a node has ended. If that was not heard during the set, it returns the present time.
-func (m *exitMonitor) timeOfExit(id string) time.Duration {
-	at, isKnown := m.listener.takeTime(id)
-	if inRun := at.Sub(m.record.clock.started); isKnown && inRun >= m.record.set.Started {
-		return inRun
+// keepFactsOf adds the exception of a node that has ended to the record, and returns when it ended. If that was not heard
+// during the set, it returns the present time.
+func (m *exitMonitor) keepFactsOf(id string) time.Duration {
+	exit, isKnown := m.listener.take(id)
+	at := exit.At.Sub(m.record.clock.started)
+	if !isKnown || at < m.record.set.Started {
+		at = m.record.clock.now()
 	}
-	return m.record.clock.now()
+
+	if isKnown {
+		crash := running.CrashOf(exit)
+		crash.At, crash.Log = record.Duration(at), ""
+		m.record.set.Crashes = append(m.record.set.Crashes, crash)
+	}
+	return at
 }
 
 // firstCrashed returns the first of some nodes that has crashed in this set, and how its process ended. id is "" if

@@ -10,6 +10,7 @@ import (
 	"paxbank/client/nodes/fakebank"
 	"paxbank/client/nodes/launch"
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 )
 
 // crashingBank is a bank whose node processes may exit unexpectedly.
@@ -25,7 +26,9 @@ func crashInLine3(t *testing.T, options Options) record.Set {
 	b, r := bank(t, options)
 	s := &crashingBank{Bank: b}
 	r.options.Processes = s
-	r.options.Progress = func(text string) {
+	r.options.Events = func(e events.Event) {
+		shown, _ := e.(events.Progress)
+		text := string(shown)
 		if strings.HasSuffix(text, "line 3") {
 			if err := b.Kill("n2"); err != nil {
 				t.Error(err)
@@ -69,17 +72,16 @@ func TestCrashedNodeIsNotWaitedFor(t *testing.T) {
 	}
 }
 
-func TestCrashIsShownAtOnceAndRecordedAtItsTrueTime(t *testing.T) {
-	var shown []record.Crash
-	b, r := bank(t, Options{Crashed: func(crash record.Crash) { shown = append(shown, crash) }})
+func TestCrashEndsTheSetAtOnceAndIsRecordedAtItsTrueTime(t *testing.T) {
+	b, r := bank(t, Options{})
 	r.options.Processes = &crashingBank{Bank: b, ended: map[string]string{"n2": "exit status 1"}}
 	set := &record.Set{Events: []record.Event{{At: time.Second}, {At: time.Hour}}}
 	parts := r.newParts(set)
 	parts.exits.watch()
 
 	r.exits.hear(launch.Exit{Node: "n2", At: r.clock.started.Add(time.Minute), Log: "n2.log"})
-	if len(shown) != 1 || shown[0].Log != "n2.log" || !parts.loss.endsSet() {
-		t.Fatalf("shown: %v; the set ends: %v", shown, parts.loss.endsSet())
+	if !parts.loss.endsSet() {
+		t.Fatal("the set goes on")
 	}
 
 	parts.exits.recordCrashes()

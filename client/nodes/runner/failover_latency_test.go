@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"slices"
 	"sync"
 	"testing"
@@ -14,15 +13,14 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
-	"google.golang.org/grpc/test/bufconn"
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
+	"paxbank/client/nodes/running/runningtest"
 	"paxbank/client/nodes/session"
 	"paxbank/client/record"
 	"paxbank/client/record/speed"
-	"paxbank/internal/auth"
 	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
@@ -51,31 +49,28 @@ type timedCluster struct {
 type timedNode struct {
 	pb.UnimplementedBankServer
 	pb.UnimplementedControlServer
-	bank     *timedBank
-	cluster  *timedCluster
-	id       string
-	listener *bufconn.Listener
+	bank    *timedBank
+	cluster *timedCluster
+	id      string
 }
 
 func (b *timedBank) start(t *testing.T, opt Options) *Runner {
 	top, _ := topology.Uniform(2, 3, 100, 10)
 	b.nodes = map[string]*timedNode{}
+	var network runningtest.Network
 	for _, cluster := range top.Clusters {
 		c := new(timedCluster)
 		for i, member := range cluster.Nodes {
 			cluster.Nodes[i].Address = member.ID + ":1"
-			n, server := &timedNode{bank: b, cluster: c, id: member.ID, listener: bufconn.Listen(1 << 14)}, grpc.NewServer()
+			n, server := &timedNode{bank: b, cluster: c, id: member.ID}, grpc.NewServer()
 			pb.RegisterBankServer(server, n)
 			pb.RegisterControlServer(server, n)
-			go server.Serve(n.listener)
+			go server.Serve(network.Listen(n.id + ":1"))
 			t.Cleanup(server.Stop)
 			b.nodes[n.id] = n
 		}
 	}
-	dial := func(ctx context.Context, address string) (net.Conn, error) {
-		return b.nodes[address[:2]].listener.DialContext(ctx)
-	}
-	nodes, err := session.Connect(top, &auth.Access{Transport: []grpc.DialOption{grpc.WithContextDialer(dial)}})
+	nodes, err := session.Connect(top, network.Access())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -44,5 +44,5 @@ func callNodes(ctx context.Context, ids []string, timeout time.Duration, call no
 	defer cancel()
 
 	err := rpc.Each(ids, func(i int, id string) error { return call(ctx, i, id) })
-	return readableError(err)
+	return rpc.Readable(err)
 }

@@ -8,6 +8,7 @@ import (
 
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 	"paxbank/internal/links"
 	"paxbank/internal/ports"
 )
@@ -61,7 +62,9 @@ func TestLatePort(t *testing.T) {
 				run(t, r, testset.Set{Number: 1, Commands: []testset.Command{read(1, 1)}})
 			}
 			offset, tries := 0, 0
-			r.options.Progress = func(step string) {
+			r.options.Events = func(e events.Event) {
+				shown, _ := e.(events.Progress)
+				step := string(shown)
 				if !strings.Contains(step, "until the nodes are idle") {
 					return
 				}

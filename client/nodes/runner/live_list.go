@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/nodes/rpc"
 	"paxbank/client/nodes/session"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -47,7 +48,7 @@ func (r *liveListSender) send(ctx context.Context, message *pb.Roster) error {
 		connected := r.nodes.live[id] || r.nodes.cutOff[id]
 		return connected && !r.nodes.exited[id] && !r.nodes.frozen[id]
 	})
-	return readableError(r.control.bank.SendLiveList(ctx, recipients, message))
+	return rpc.Readable(r.control.bank.SendLiveList(ctx, recipients, message))
 }
 
 // contacts returns the nodes that clients contact first according to the test set: at most one live node per cluster.

@@ -75,7 +75,7 @@ func (r *logReader) readEntries(ctx context.Context, state *record.Node) (movesB
 	request := &pb.LogRequest{FromIndex: state.EarlierIndex, Housekeeping: true}
 	stream, err := r.connections.Inspect(state.ID).Log(ctx, request)
 	if err := rpc.Drain(stream, err, addEntries); err != nil {
-		state.LogErr = readableError(err).Error()
+		state.LogErr = rpc.Readable(err).Error()
 		state.Log = nil // an incomplete log proves nothing
 	}
 	return movesBySeq

@@ -83,7 +83,8 @@ func (f *faultInjector) applyToNodes(
 
 	switch command.Kind {
 	case testset.Kill:
-		return names + " killed", f.kill(ctx, ids)
+		timeFailover := func() { f.timer.startTimingAfterMidflightFault(command.Line, f.holds.reachesMajority) }
+		return names + " killed", f.kill(ctx, ids, timeFailover)
 	case testset.Restart:
 		return names + " restarted from disk", f.restart(ctx, command.Line, ids)
 	case testset.Freeze:
@@ -111,17 +112,19 @@ func (f *faultInjector) freeze(ids []string) error {
 	return nil
 }
 
-// kill ends the processes of some nodes. Messages from and to them that the proxy holds are lost.
-func (f *faultInjector) kill(ctx context.Context, ids []string) error {
-	err := f.restarter.kill(ctx, ids)
+// kill ends the processes of some nodes. Messages from and to them that the proxy holds are lost. stopped is called at the
+// moment of the fault.
+func (f *faultInjector) kill(ctx context.Context, ids []string, stopped func()) error {
+	err := f.restarter.kill(ctx, ids, func() {
+		for _, id := range ids {
+			f.nodes.markKilled(id)
+			f.control.markLive(id, false)
 
-	for _, id := range ids {
-		f.nodes.markKilled(id)
-		f.control.markLive(id, false)
-
-		// If this was the leader, the others may lack its last entries.
-		f.nodes.markBehind(f.nodes.liveIn(f.nodes.clusterOf[id])...)
-	}
+			// If this was the leader, the others may lack its last entries.
+			f.nodes.markBehind(f.nodes.liveIn(f.nodes.clusterOf[id])...)
+		}
+		stopped()
+	})
 
 	f.holds.drop(func(l link) bool { return slices.Contains(ids, l.from) || slices.Contains(ids, l.to) })
 	return err
@@ -131,7 +134,7 @@ func (f *faultInjector) kill(ctx context.Context, ids []string) error {
 // run. line is the line of the command in the test set.
 func (f *faultInjector) restart(ctx context.Context, line int, ids []string) error {
 	stillRunning := lists.Filtered(ids, func(id string) bool { return !f.nodes.killed[id] })
-	if err := f.kill(ctx, stillRunning); err != nil {
+	if err := f.kill(ctx, stillRunning, func() {}); err != nil {
 		return err
 	}
 

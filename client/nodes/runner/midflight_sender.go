@@ -11,6 +11,7 @@ import (
 	"paxbank/client/input/testset"
 	"paxbank/client/nodes/session"
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 )
 
 // midflightSender sends the transfers and reads of a mid-flight set, and writes their outcomes into the record.
@@ -222,9 +223,12 @@ func (s *midflightSender) sendInBackground(ctx context.Context, r *request, node
 		defer leaveWindow()
 
 		observed := record.Call{Command: command}
-		s.record.display.observer.Sent(&observed)
+		isWithheld := s.limits.history().MidflightSetIsStuck()
+		if !isWithheld {
+			s.record.display.events.Send(events.Sent{Call: &observed})
+		}
 		switch {
-		case s.limits.history().MidflightSetIsStuck():
+		case isWithheld:
 			observed.Withhold("the bank is stuck")
 			sent.answer.Reply = observed.Reply
 			sent.answer.Outcome = outcome.Unavailable
@@ -235,7 +239,7 @@ func (s *midflightSender) sendInBackground(ctx context.Context, r *request, node
 		}
 		sent.end = s.record.clock.now()
 		copyAnswer(&observed, &sent.answer)
-		s.record.display.observer.Ended(&observed)
+		s.record.display.events.Send(events.Ended{Call: &observed})
 		if isExecuted(sent.answer.Outcome) {
 			s.stalls.noteProgress()
 		}

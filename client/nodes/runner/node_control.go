@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"paxbank/client/nodes/readiness"
+	"paxbank/client/nodes/rpc"
 	"paxbank/client/nodes/session"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
@@ -25,11 +26,13 @@ type nodeControl struct {
 	fingerprint uint64
 	// epochIsUnused says that the nodes have been reset, and have neither been connected since nor need a new topology.
 	epochIsUnused bool
+	// owesReset is Options.OwesReset, until the nodes have got that reset.
+	owesReset bool
 }
 
 // newNodeControl returns the control of nodes that have not been configured yet.
 func newNodeControl(options Options, client *session.Session, nodes *nodeStates, proxy *proxy) *nodeControl {
-	c := &nodeControl{connections: options.Nodes, session: client, nodes: nodes, proxy: proxy}
+	c := &nodeControl{connections: options.Nodes, session: client, nodes: nodes, proxy: proxy, owesReset: options.OwesReset}
 	c.bank = &readiness.Bank{
 		Topology:      nodes.topology,
 		Node:          options.Nodes.Control,
@@ -54,10 +57,25 @@ func (c *nodeControl) topologyFor(id string) *topology.Topology {
 
 // resetBank begins a new epoch, in which all nodes have the initial balances and are disconnected.
 func (c *nodeControl) resetBank(ctx context.Context) error {
+	if c.owesReset {
+		c.owesReset = false
+		if err := c.beginEpoch(ctx); err != nil {
+			return err
+		}
+		if c.beginEpoch(ctx) == nil {
+			return nil
+		}
+		c.fingerprint = 0 // a Reset that fails is held against the set that it follows, and not against this one
+	}
+	return c.beginEpoch(ctx)
+}
+
+// beginEpoch resets the nodes that have the topology, and configures the others.
+func (c *nodeControl) beginEpoch(ctx context.Context) error {
 	c.bank.Topology = c.nodes.topology
 	epoch, err := c.bank.Reset(ctx, readiness.Epoch{Number: c.epoch, Fingerprint: c.fingerprint})
 	if err != nil {
-		return readableError(err)
+		return rpc.Readable(err)
 	}
 
 	c.epoch = epoch.Number

@@ -52,7 +52,7 @@ func (r *nodeReader) read(ctx context.Context, id string, items []int64) nodeRep
 
 	if err := r.readStatus(ctx, state); err != nil {
 		noteFirstError(state, "Status", err)
-		if failedWith(err, codes.DeadlineExceeded) {
+		if rpc.FailedWith(err, codes.DeadlineExceeded) {
 			report.failureReason = outcome.NoStatus
 		}
 		return report
@@ -71,7 +71,7 @@ func (r *nodeReader) read(ctx context.Context, id string, items []int64) nodeRep
 // noteFirstError stores the error of a call in the state of a node, unless err is nil or an earlier call has failed.
 func noteFirstError(state *record.Node, call string, err error) {
 	if state.Err == "" && err != nil {
-		state.Err = fmt.Sprintf("%s: %v", call, readableError(err))
+		state.Err = fmt.Sprintf("%s: %v", call, rpc.Readable(err))
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
+	"paxbank/client/nodes/rpc"
 	"paxbank/client/support/load"
 )
 
@@ -50,7 +51,7 @@ func (s *nodeSwitcher) pause(ctx context.Context, command testset.Command, ids [
 
 	s.record.noteExecuted(command, ids, strings.Join(ids, " ")+" disconnected")
 	s.recordError(command, ids, err)
-	s.markFailedAndTimeFailover(ctx, command, ids)
+	s.prompter.promptAfterLeaderLoss(ctx, s.markFailedAndTimeFailover(command, ids))
 
 	if err == nil {
 		s.disconnected.checkAfterSetLive(ctx, command, ids)
@@ -61,12 +62,14 @@ func (s *nodeSwitcher) pause(ctx context.Context, command testset.Command, ids [
 // the balances on their disks can be read at the end of the set.
 func (s *nodeSwitcher) killAndRestart(ctx context.Context, command testset.Command, ids []string) {
 	s.proxy.blockMessagesOf(ids)
-	killErr := s.restarter.kill(ctx, ids)
+	var lostLeader []int
+	killErr := s.restarter.kill(ctx, ids, func() {
+		s.record.noteExecuted(command, ids, strings.Join(ids, " ")+" killed")
+		lostLeader = s.markFailedAndTimeFailover(command, ids)
+	})
 	allSucceeded := killErr == nil
-
-	s.record.noteExecuted(command, ids, strings.Join(ids, " ")+" killed")
 	s.recordError(command, ids, killErr)
-	s.markFailedAndTimeFailover(ctx, command, ids)
+	s.prompter.promptAfterLeaderLoss(ctx, lostLeader)
 
 	// A restart takes processor time, so it waits while the commands of a set on other nodes are being timed.
 	endTurn := load.BeginHeavyWork(ctx)
@@ -89,21 +92,19 @@ func (s *nodeSwitcher) restartDisconnected(ctx context.Context, id string) error
 	if err := s.restarter.restart(ctx, id); err != nil {
 		return err
 	}
-	return readableError(s.control.configureAgain(ctx, id))
+	return rpc.Readable(s.control.configureAgain(ctx, id))
 }
 
 // markFailedAndTimeFailover marks nodes that were just paused or killed as not live, and renews the connections to
-// them. If one of them may have led, it starts to time the failover, and sends a read to trigger the election where
-// that is allowed.
-func (s *nodeSwitcher) markFailedAndTimeFailover(ctx context.Context, command testset.Command, ids []string) {
+// them. If one of them may have led, it starts to time the failover. It returns the clusters of such nodes.
+func (s *nodeSwitcher) markFailedAndTimeFailover(command testset.Command, ids []string) (lostLeader []int) {
 	for _, id := range ids {
 		s.control.markLive(id, false)
 		s.renewConnection(command, id)
 	}
 
 	// The failover begins now, and not after the checks and the restart that follow.
-	lostLeader := s.timer.startTimingAfterFault(command.Line)
-	s.prompter.promptAfterLeaderLoss(ctx, lostLeader)
+	return s.timer.startTimingAfterFault(command.Line)
 }
 
 // renewConnection replaces the connection to a node that was just failed or recovered, so that the next request finds

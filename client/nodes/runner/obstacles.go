@@ -56,7 +56,7 @@ type obstacleFinder struct {
 // also shows the message to the user at once.
 func (o *obstacleFinder) report(format string, args ...any) {
 	o.obstacle = fmt.Sprintf(format, args...)
-	o.display.notice(o.obstacle)
+	o.display.events.Notice(o.obstacle)
 }
 
 // skipsRestOfSet reports whether the rest of the set is left out, because the nodes lack something that every set

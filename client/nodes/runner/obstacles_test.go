@@ -14,6 +14,7 @@ import (
 	"paxbank/client/input/testset"
 	"paxbank/client/nodes/fakebank"
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -42,7 +43,7 @@ func TestObstacles(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var notices []string
-			b, r := bank(t, Options{Notice: func(s string) { notices = append(notices, s) }})
+			b, r := bank(t, Options{Events: events.Screen(func(string) {}, func(s string) { notices = append(notices, s) }, nil)})
 			b.Reject = func(node, method string) error {
 				if slices.Contains(c.methods, method) && (c.nodes == "" || c.nodes == node) {
 					return c.err

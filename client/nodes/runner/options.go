@@ -2,7 +2,6 @@ package runner
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -10,9 +9,11 @@ import (
 
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
+	"paxbank/client/nodes/running"
 	"paxbank/client/nodes/schema"
 	"paxbank/client/nodes/session"
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 	"paxbank/internal/links"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -24,22 +25,12 @@ const (
 	DefaultOutstanding = 3000
 )
 
-// Processes controls the processes of the nodes. The runner needs it to kill nodes.
-type Processes interface {
-	// Kill kills a node, and returns when its process has ended.
-	Kill(id string) error
-	// Restart starts a node again from its data directory, and returns its address.
-	Restart(ctx context.Context, id string) (address string, err error)
-	// Ended returns the nodes whose process has ended, each with the reason, such as "exit status 1".
-	Ended() map[string]string
-}
-
 // Options configure a Runner. Only Nodes and Started are required.
 type Options struct {
 	// Nodes are the connections to the nodes of the bank.
 	Nodes *session.Nodes
 	// Processes is nil if paxbank cannot kill the nodes, as with --attach.
-	Processes Processes
+	Processes running.Killer
 
 	// Links is the proxy through which the nodes send their messages to each other. Nil means that they talk directly.
 	Links *links.Links
@@ -80,6 +71,8 @@ type Options struct {
 	// EndsWithReset ends each set with the reset for the next one, and a look at the balances. So what a reset leaves
 	// behind counts against the set that has left it. The nodes cannot be asked about a set afterwards.
 	EndsWithReset bool
+	// OwesReset says that these nodes replace some that got no such reset. They get it, since their files may have stayed.
+	OwesReset bool
 
 	// Started is the start of the run. All recorded times count from it.
 	Started time.Time
@@ -102,21 +95,8 @@ type Options struct {
 	// Schema decodes the messages between the nodes. If it is nil, the nodes are asked to describe them.
 	Schema *schema.Schema
 
-	// Progress is called with a short text at each step. It may be nil.
-	Progress func(string)
-	// Notice is called with a sentence that the user should read now. It may be nil.
-	Notice func(string)
-	// Observer may be nil.
-	Observer Observer
-	// Stalled is called with the facts when a set has made no progress for 5 s. failsIn is how much longer that may last
-	// before the set fails, or 0 if it does not fail the set. It may be nil.
-	Stalled func(set int, facts *record.Stall, failsIn time.Duration)
-	// StallEnded is called when the bank makes progress after that. It may be nil.
-	StallEnded func()
-	// SlowAnswers is called several times a second while the nodes answer slowly in a stall. It may be nil.
-	SlowAnswers func()
-	// Crashed is called at once when the process of a node ends by itself. It may be nil.
-	Crashed func(record.Crash)
+	// Events gets the steps, requests and stalls of each set. It may be nil.
+	Events events.Sink
 }
 
 // withDefaults returns the options with a default in place of each value that was left out. With Hasty, it also
@@ -133,25 +113,6 @@ func (o Options) withDefaults() Options {
 		o.StuckAfter = o.Deadline
 	}
 
-	o.Observer = cmp.Or[Observer](o.Observer, unobserved{})
-	if o.Progress == nil {
-		o.Progress = func(string) {}
-	}
-	if o.Notice == nil {
-		o.Notice = func(string) {}
-	}
-	if o.Stalled == nil {
-		o.Stalled = func(int, *record.Stall, time.Duration) {}
-	}
-	if o.StallEnded == nil {
-		o.StallEnded = func() {}
-	}
-	if o.SlowAnswers == nil {
-		o.SlowAnswers = func() {}
-	}
-	if o.Crashed == nil {
-		o.Crashed = func(record.Crash) {}
-	}
 	return o
 }
 

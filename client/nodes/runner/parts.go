@@ -3,7 +3,6 @@ package runner
 import (
 	"slices"
 	"sync/atomic"
-	"time"
 
 	"golang.org/x/sync/semaphore"
 
@@ -102,24 +101,22 @@ func (p *setParts) addRecordingAndLimits(r *Runner, set *record.Set) {
 			Midflight: set.Set.Midflight(),
 		},
 	}
-	p.display = &progressDisplay{setNumber: set.Set.Number, showLine: o.Progress, notice: o.Notice, observer: o.Observer}
+	p.display = &progressDisplay{setNumber: set.Set.Number, events: o.Events}
 	p.loss = newSetLoss(o.laterSetKeepsBalances(&set.Set))
 
 	sampler := &statusSampler{clock: r.clock, connections: o.Nodes, samples: map[string]*sample{}}
 	p.stalls = &stallWatcher{
 		clock: r.clock, session: r.session, limits: p.limits, loss: p.loss, display: p.display, sampler: sampler,
 		facts: &stallFacts{
-			ids: r.nodes.ids, clusterOf: r.nodes.clusterOf, sampler: sampler, links: r.proxy.links,
-			lastFault: map[int]string{},
+			topology: r.nodes.topology, ids: r.nodes.ids, clusterOf: r.nodes.clusterOf, sampler: sampler, links: r.proxy.links,
+			lastFault: map[int]string{}, hasStacks: func() bool { return false },
 		},
-		situation:       func() situation { return p.checker.situation() },
-		showStall:       func(facts *record.Stall, failsIn time.Duration) { o.Stalled(p.display.setNumber, facts, failsIn) },
-		noteStallEnded:  o.StallEnded,
-		noteSlowAnswers: o.SlowAnswers,
-		waits:           map[*openWait]bool{},
+		situation: func() situation { return p.checker.situation() },
+		waits:     map[*openWait]bool{},
 	}
 	if processes, isLocal := o.Processes.(localProcesses); isLocal {
 		p.stalls.facts.printed = processes.Printed() // the record quotes what the nodes print from now on
+		p.stalls.facts.hasStacks = processes.HasStacks
 	}
 	p.record = &recorder{set: set, clock: r.clock, nodes: r.nodes, display: p.display, stalls: p.stalls}
 	p.exits = &exitMonitor{processes: o.Processes, listener: r.exits, nodes: r.nodes, record: p.record, loss: p.loss}
@@ -236,6 +233,7 @@ func (p *setParts) addSending(r *Runner, set *record.Set) {
 		oneAtATime: semaphore.NewWeighted(1),
 	}
 	p.sender = &sender{
+		events:   r.options.Events,
 		deadline: o.Deadline, silenceLimit: r.silenceLimit,
 		clock: r.clock, traits: r.traits, nodes: r.nodes, items: r.items, session: r.session, limits: p.limits,
 		retryRules: p.retryRules, resolver: p.resolver, stuck: p.commandChecker,

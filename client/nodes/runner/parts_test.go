@@ -11,7 +11,7 @@ import (
 func TestEveryPartIsConnected(t *testing.T) {
 	_, r := bank(t, Options{})
 	ownPackage := reflect.TypeFor[Runner]().PkgPath()
-	laterSet := map[string]bool{"midflightPhase.latestSend": true, "stallWatcher.current": true, "exitListener.loss": true}
+	laterSet := map[string]bool{"midflightPhase.latestSend": true, "exitListener.loss": true}
 
 	seen := map[reflect.Type]bool{}
 	var visit func(part reflect.Value)

@@ -59,7 +59,7 @@ func newProxy(options Options) *proxy {
 		nodeCount:        len(options.Nodes.Topology().Nodes()),
 		describeBypasses: options.Elsewhere,
 		extraPorts:       func() []int { return nil },
-		notice:           options.Notice,
+		notice:           options.Events.Notice,
 	}
 
 	if processes, knowsPorts := options.Processes.(interface{ FurtherPorts() []int }); knowsPorts {

@@ -8,6 +8,7 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 	"paxbank/client/support/textfmt"
 )
 
@@ -41,7 +42,7 @@ func (r *recorder) noteAt(at time.Duration, text string) {
 
 	event := record.Event{At: at, Kind: record.Noted, Text: clipText(text)}
 	r.set.Events = slices.Insert(r.set.Events, position, event)
-	r.display.observer.Happened(event)
+	r.display.events.Send(events.Happened(event))
 }
 
 // noteExecuted adds an event that says what a fault command did, and to which nodes.
@@ -72,7 +73,7 @@ func (r *recorder) addEvent(event record.Event) {
 	event.At = r.clock.now()
 	event.Text = clipText(event.Text)
 	r.set.Events = append(r.set.Events, event)
-	r.display.observer.Happened(event)
+	r.display.events.Send(events.Happened(event))
 }
 
 // addProblem adds a problem, unless the record already has one of the same kind with the same text.

@@ -95,7 +95,7 @@ func (r *resharder) askForPlan(ctx context.Context, transfers []record.Transferr
 		case rpc.IsMissing(err):
 			withoutPlanCall = append(withoutPlanCall, id)
 		case err != nil:
-			lastErr = fmt.Errorf("node %s: Plan: %w", id, readableError(err))
+			lastErr = fmt.Errorf("node %s: Plan: %w", id, rpc.Readable(err))
 		case reply.GetResult() != pb.Result_RESULT_COMMITTED:
 			result.Refused = true
 			lastErr = fmt.Errorf("node %s: Plan: %s (%s)", id, reply.GetResult(), clipText(reply.GetMessage()))

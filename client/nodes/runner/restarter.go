@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"paxbank/client/nodes/rpc"
+	"paxbank/client/nodes/running"
 	"paxbank/client/record"
 	"paxbank/client/support/exit"
 	"paxbank/client/support/lists"
@@ -16,7 +17,7 @@ import (
 // A restarted node is not live yet: it takes no part in its cluster until it gets SetLive(true).
 type restarter struct {
 	// processes is nil if paxbank cannot kill or start the nodes.
-	processes Processes
+	processes running.Killer
 
 	nodes     *nodeStates
 	proxy     *proxy
@@ -29,11 +30,10 @@ type restarter struct {
 
 // kill kills the processes of some nodes. It first fetches the events that they have traced, which would be lost.
 // If a node survives, the bank has not had the fault that the set asks for, and the set cannot be judged.
-func (r *restarter) kill(ctx context.Context, ids []string) error {
+// stopped is called at the moment of the fault.
+func (r *restarter) kill(ctx context.Context, ids []string, stopped func()) error {
 	r.tracer.stopRecordingEvents(ctx, ids)
-	err := callNodes(ctx, ids, resetTimeout, func(_ context.Context, _ int, id string) error {
-		return r.processes.Kill(id)
-	})
+	err := running.Kill(r.processes, ids, stopped)
 	if err == nil {
 		return nil
 	}

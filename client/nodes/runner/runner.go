@@ -5,8 +5,10 @@ import (
 	"time"
 
 	"paxbank/client/input/testset"
+	"paxbank/client/nodes/launch"
 	"paxbank/client/nodes/session"
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 	"paxbank/internal/clock"
 )
 
@@ -65,7 +67,7 @@ func New(opt Options) (*Runner, error) {
 	nodes := newNodeStates(topology, proxy.neverCallsPeer) // under a one-way cut, who may lead depends on who calls
 	control := newNodeControl(options, client, nodes, proxy)
 
-	exits := &exitListener{show: options.Crashed, times: map[string]time.Time{}}
+	exits := &exitListener{heard: map[string]launch.Exit{}}
 	if processes, isLocal := options.Processes.(localProcesses); isLocal {
 		processes.OnExit(exits.hear)
 	}
@@ -129,6 +131,7 @@ func (r *Runner) RunSet(ctx context.Context, set testset.Set) (record.Set, error
 	result, err := r.repeatAfterLatePort(ctx, runOnce)
 
 	// 5. Reset the bank for the next set, and see that this one has left nothing behind.
+	r.options.OwesReset = r.options.EndsWithReset
 	if err == nil && r.options.EndsWithReset {
 		r.closeWithReset(ctx, &result)
 	}
@@ -148,7 +151,7 @@ func (r *Runner) beginSet(set testset.Set) *setRun {
 		Live:     r.nodes.where(set.StartsLive),
 	}
 
-	r.options.Observer.SetBegins(set.Number)
+	r.options.Events.Send(events.Began{Set: set.Number})
 	run := r.newSetRun(result)
 	r.proxy.beginSet()
 	r.replySizeLimits.allowRepliesFor(set.Commands, r.items)
@@ -177,6 +180,9 @@ func (r *Runner) endSet(run *setRun, set testset.Set, startErr error) error {
 
 // Backlogged reports whether the last set ended while the nodes may still have had its requests in their queues.
 func (r *Runner) Backlogged() bool { return r.traits.mayHaveBacklog }
+
+// OwesReset reports whether the last set has ended without its reset, as after a crash or a hang.
+func (r *Runner) OwesReset() bool { return r.options.OwesReset }
 
 // OmitLogs leaves old log entries out of the next records. known maps each node to the last index to leave out. With
 // nil, the records have the whole logs again.

@@ -18,6 +18,7 @@ import (
 	"paxbank/client/nodes/fakebank"
 	"paxbank/client/nodes/session"
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 	"paxbank/client/record/speed"
 	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
@@ -254,7 +255,9 @@ func TestUnknownWaitsForRecovery(t *testing.T) {
 		b.Decide = func(_ string, q *pb.TransactionRequest) fakebank.Fate { return fakebank.DoSilently }
 		commands := []testset.Command{transfer(1, 1, 2, 1)}
 		lost := false
-		r.options.Progress = func(text string) {
+		r.options.Events = func(e events.Event) {
+			shown, _ := e.(events.Progress)
+			text := string(shown)
 			if strings.HasSuffix(text, "line 1") && !lost {
 				lost = true
 				r.nodes.live["n2"], r.nodes.live["n3"] = false, false

@@ -11,6 +11,7 @@ import (
 	"paxbank/client/nodes/progress"
 	"paxbank/client/nodes/session"
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -49,6 +50,7 @@ type sender struct {
 	stuck      *commandStuckChecker
 	locks      *lockAccount
 	stalls     *stallWatcher
+	events     events.Sink
 	loss       *setLoss
 	// commits counts the commands that the bank has committed in this set.
 	commits *atomic.Int64
@@ -59,12 +61,14 @@ type sender struct {
 // unknown, it returns what is needed to ask for it later, and otherwise nil.
 func (s *sender) run(ctx context.Context, call *record.Call) *unknownCall {
 	itemsWereFree := s.refusals.seesItemsFree(ctx, call, s.clock.now())
+	defer s.events.Send(events.Ended{Call: call})
 	call.Start = s.clock.now()
 	if s.leavesUnsent(ctx, call) {
 		call.End = call.Start
 		call.Outcome = outcome.Unknown
 		return nil
 	}
+	s.events.Send(events.Sent{Call: call})
 	defer s.noteEndOfCommand(call)
 	defer s.locks.add(call, s.items.routeOf(&call.Command))
 
@@ -112,7 +116,7 @@ func (s *sender) leavesUnsent(ctx context.Context, call *record.Call) bool {
 		return true
 	}
 	if ctx.Err() != nil {
-		call.Message = "interrupted before it was sent"
+		call.Message = "not sent: the set was interrupted"
 		return true
 	}
 

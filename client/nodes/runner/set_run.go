@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/nodes/rpc"
 	"paxbank/client/record"
 	"paxbank/client/record/speed"
 	"paxbank/client/support/load"
@@ -143,7 +144,7 @@ func (s *setRun) recordFailedStart(startErr error) *NodesError {
 	err := &NodesError{s.exits.withCrashedNode(startErr)}
 
 	problem := record.Problem{Kind: record.Stopped, Text: err.Error()}
-	if lacksCall(startErr) {
+	if rpc.LacksCall(startErr) {
 		problem.Reason = outcome.NotImplemented
 	}
 	s.record.addProblem(problem)

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/nodes/progress"
 	"paxbank/client/nodes/session"
+	"paxbank/client/nodes/stall"
 	"paxbank/client/record"
 	"paxbank/client/support/lists"
 )
@@ -27,7 +27,7 @@ type hungCalls struct {
 // followCalls looks for a call that hangs, shows what is due, and reports whether there is one. The caller holds the
 // lock.
 func (w *stallWatcher) followCalls(ctx context.Context, now time.Duration) bool {
-	calls := lists.Filtered(w.sampler.connections.OpenCalls(), func(c session.OpenCall) bool { return c.Silence >= samplingDelay })
+	calls := lists.Filtered(w.sampler.connections.OpenCalls(), func(c session.OpenCall) bool { return c.Silence >= stall.Noticed })
 	if len(calls) == 0 {
 		w.calls.isShown = false
 		return false
@@ -54,7 +54,7 @@ func (w *stallWatcher) followCalls(ctx context.Context, now time.Duration) bool 
 
 	const failsIn, isSlow = 0, false
 	w.display.showStall(facts, failsIn, isSlow)
-	if oldest.Silence >= progress.StallAfter && !w.calls.isShown && !w.loss.isLost() {
+	if oldest.Silence >= stall.Shown && !w.calls.isShown && !w.loss.isLost() {
 		w.calls.isShown = true
 		w.showUnlessTooMany(facts, failsIn)
 	}

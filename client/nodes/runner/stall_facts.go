@@ -9,10 +9,12 @@ import (
 	"google.golang.org/genproto/googleapis/rpc/code"
 
 	"paxbank/client/nodes/launch"
+	"paxbank/client/nodes/running"
+	"paxbank/client/nodes/stall"
 	"paxbank/client/record"
 	"paxbank/client/support/lists"
 	"paxbank/internal/links"
-	pb "paxbank/proto/paxbank/v1"
+	"paxbank/internal/topology"
 )
 
 const (
@@ -25,6 +27,7 @@ const (
 // stallFacts puts together what paxbank sees in a stall. It makes no call, so the facts are there at once, also after
 // Ctrl-C. The stallWatcher's lock guards it.
 type stallFacts struct {
+	topology *topology.Topology
 	// ids and clusterOf are those of nodeStates, which never change.
 	ids       []string
 	clusterOf map[string]int
@@ -33,6 +36,8 @@ type stallFacts struct {
 	links *links.Links
 	// printed tells what a node has printed during the set. It is nil if paxbank cannot read that.
 	printed func(id string) launch.Printed
+	// hasStacks reports whether an interrupt would show the stacks of the nodes.
+	hasStacks func() bool
 
 	// lastFault has, by cluster, the last fault command that has hit it, such as "F(n1) in line 3".
 	lastFault map[int]string
@@ -74,21 +79,20 @@ func (f *stallFacts) headline(waits waitSummary, age time.Duration) *record.Stal
 	return facts
 }
 
-// gather returns all facts of a stall.
-func (f *stallFacts) gather(current *stall, situation situation, now time.Duration) *record.Stall {
-	facts := f.headline(current.waits, now-current.began)
+// gather returns all facts of a stall that began at some time.
+func (f *stallFacts) gather(waits waitSummary, situation situation, began, now time.Duration) *record.Stall {
+	facts := f.headline(waits, now-began)
 	for _, id := range f.ids {
 		node := f.node(id, situation, now)
 
 		// A node that hangs is worth knowing of in any cluster.
-		if slices.Contains(current.waits.owing, f.clusterOf[id]) || node.Role == record.Silent {
+		if slices.Contains(waits.owing, f.clusterOf[id]) || node.Role == record.Silent {
 			facts.Nodes = append(facts.Nodes, node)
 		}
 	}
 
 	if f.links != nil {
-		began := f.sampler.clock.started.Add(current.began)
-		facts.Calls = sumUpCalls(f.links.FailedCalls(overdueCall), situation.running, began)
+		facts.Calls = sumUpCalls(f.links.FailedCalls(overdueCall), situation.running, f.sampler.clock.started.Add(began))
 	}
 	return facts
 }
@@ -97,19 +101,17 @@ func (f *stallFacts) gather(current *stall, situation situation, now time.Durati
 func (f *stallFacts) node(id string, situation situation, now time.Duration) record.StalledNode {
 	node := record.StalledNode{ID: id}
 	latest := f.sampler.latest(id)
-	isSilent := latest.isOverdue(now) && (latest.status == nil || now-latest.asked >= samplingDelay)
+	isSilent := latest.isOverdue(now) && (latest.status == nil || now-latest.asked >= stall.Noticed)
 
 	switch {
 	case slices.Contains(situation.crashed, id):
 		node.Role = record.Crashed
 	case !slices.Contains(situation.running, id):
 		return record.StalledNode{ID: id, Role: record.Down}
-	case latest.err != nil && !isSilent:
-		node.Role, node.Error = record.StatusFails, readableError(latest.err).Error()
-	case isSilent || latest.status == nil:
+	case isSilent:
 		node.Role = record.Silent
 	default:
-		node = StalledNodeOf(id, latest.status)
+		node = running.StateOf(id, latest.status, latest.err)
 		node.Locked = latest.locked
 	}
 
@@ -120,35 +122,14 @@ func (f *stallFacts) node(id string, situation situation, now time.Duration) rec
 	return node
 }
 
-// StalledNodeOf returns the facts that a node's status gives.
-func StalledNodeOf(id string, status *pb.StatusReply) record.StalledNode {
-	return record.StalledNode{
-		ID: id, Role: roleOf(id, status), Leader: clipWord(status.GetLeader()), Ballot: clipWord(status.GetBallot()),
-		Last: status.GetLastIndex(), Committed: status.GetCommitIndex(), Applied: status.GetAppliedIndex(),
-		Locks: status.GetLocks(), Undecided: status.GetPrepared(),
-	}
-}
-
-func roleOf(id string, status *pb.StatusReply) record.Role {
-	switch {
-	case isReadyLeader(status):
-		return record.Leader
-	case status.GetLeader() == "":
-		return record.Leaderless
-	case status.GetLeader() == id:
-		return record.NotReady
-	}
-	return record.Follower
-}
-
 // sumUpCalls adds up the failed calls between running nodes by method and status, with the most telling first.
 //
 // Right banks have calls without an answer and calls that end with UNAVAILABLE, as when a peer is not connected yet. So
 // these count only if they have gone on in the stall, which began at the given time.
-func sumUpCalls(all []links.FailedCalls, running []string, began time.Time) (sums []record.FailedCalls) {
+func sumUpCalls(all []links.FailedCalls, live []string, began time.Time) (sums []record.FailedCalls) {
 	isCommon := func(status string) bool { return status == "" || status == code.Code_UNAVAILABLE.String() }
 	relevant := lists.Filtered(all, func(calls links.FailedCalls) bool {
-		bothRun := slices.Contains(running, calls.From) && slices.Contains(running, calls.To)
+		bothRun := slices.Contains(live, calls.From) && slices.Contains(live, calls.To)
 		isOld := isCommon(calls.Status) && calls.Last.Before(began)
 		return bothRun && !isOld
 	})
@@ -162,7 +143,7 @@ func sumUpCalls(all []links.FailedCalls, running []string, began time.Time) (sum
 			sum.Total += calls.Total
 			sum.Message = cmp.Or(sum.Message, calls.Message)
 		}
-		slices.SortFunc(sum.To, func(a, b string) int { return slices.Index(running, a) - slices.Index(running, b) })
+		slices.SortFunc(sum.To, func(a, b string) int { return slices.Index(live, a) - slices.Index(live, b) })
 		sums = append(sums, sum)
 	}
 

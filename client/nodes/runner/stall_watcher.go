@@ -10,31 +10,23 @@ import (
 	"paxbank/client/nodes/progress"
 	"paxbank/client/nodes/readiness"
 	"paxbank/client/nodes/session"
+	"paxbank/client/nodes/stall"
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 )
 
 const (
 	// stallTick is how often the watcher looks at the open waits. It is odd, so that in virtual time no tick falls on a
 	// deadline.
 	stallTick = 251 * time.Millisecond
-	// samplingDelay is the time without progress after which the watcher begins to call the nodes. A bank that works
-	// gets no call from it.
-	samplingDelay = time.Second
 	// locksDelay is the time without progress after which it asks for the locked items.
-	locksDelay = progress.StallAfter - time.Second
+	locksDelay = stall.Shown - time.Second
 	// maxShownStalls is how many stalls of one set the user is shown. A slow bank may have one at each command.
 	maxShownStalls = 3
-	// slowShare says when slow answers have mattered: in a stall, they have taken one part in slowShare of a stuck check.
-	slowShare = 10
 )
 
-// stallWatcher follows all waits of a set. A stall is a time in which the bank owes something and makes no progress.
-// The watcher does four things in one:
-//
-//   - It keeps the time since the last progress, so that a stuck check counts its 45 s from there.
-//   - It shows the one countdown of the set.
-//   - After 5 s it shows what it sees of the nodes, and it keeps these facts for the record.
-//   - It finds a node that does not even answer Status, for which no stuck check of its cluster can decide.
+// stallWatcher follows all waits of a set, and carries out what package stall decides about them. It asks the nodes in
+// a stall, shows the one countdown of the set, sends the facts when they are due, and keeps them for the record.
 //
 // Its methods may be called concurrently.
 type stallWatcher struct {
@@ -47,10 +39,6 @@ type stallWatcher struct {
 	facts   *stallFacts
 	// situation describes the bank as the set has left it. Only open calls it.
 	situation func() situation
-	// These are Options.Stalled, Options.StallEnded and Options.SlowAnswers.
-	showStall       func(facts *record.Stall, failsIn time.Duration)
-	noteStallEnded  func()
-	noteSlowAnswers func()
 
 	// lastProgress is the time.Duration of the run at which the bank last made progress, or a fault command hit it.
 	lastProgress atomic.Int64
@@ -58,9 +46,9 @@ type stallWatcher struct {
 	mu              sync.Mutex
 	waits           map[*openWait]bool
 	latestSituation situation
-	times           progress.Stall
-	// current is nil unless the bank has made no progress for samplingDelay.
-	current *stall
+	watch           stall.Watch
+	// stalledWaits are the waits that have said most about the latest stall.
+	stalledWaits waitSummary
 	// kept are the facts of the stall that has decided the set, or nil.
 	kept *record.Stall
 	// shown are the facts that the user has seen last, and shownUntil is the latest tick of their stall.
@@ -68,7 +56,6 @@ type stallWatcher struct {
 	shownUntil  time.Duration
 	calls       hungCalls
 	shownStalls int
-	wasSlow     bool
 	// hungNode has left a call of Status unanswered for as long as a stuck check lasts, or is "".
 	hungNode string
 }
@@ -81,18 +68,6 @@ type situation struct {
 	asksForProgress bool
 	// canFail says that a stall can still fail the set. checksSilence says that a node without any answer can.
 	canFail, checksSilence bool
-}
-
-// stall is one time without progress.
-type stall struct {
-	// progressAt is stallWatcher.lastProgress for as long as the stall lasts.
-	progressAt time.Duration
-	began      time.Duration
-	// waits are the latest that have said most about it.
-	waits waitSummary
-	// slowFor is the part of it in which the nodes answered slowly.
-	slowFor time.Duration
-	isShown bool
 }
 
 // start lets the watcher work until stop is called.
@@ -122,7 +97,7 @@ func (w *stallWatcher) noteFault(command string, clusters []int) {
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.times = progress.Stall{}
+	w.watch.NoteFault()
 	w.facts.noteFault(command, clusters)
 }
 
@@ -134,7 +109,7 @@ func (w *stallWatcher) noteReadWithoutLeader(clusters []int) {
 
 	for _, cluster := range clusters {
 		if !w.facts.hasLeader(cluster) {
-			w.times.Cap([]int{cluster}, 0)
+			w.watch.Credit([]int{cluster}, 0)
 		}
 	}
 }
@@ -146,16 +121,13 @@ func (w *stallWatcher) credit(clusters []int, limit time.Duration) time.Duration
 	defer w.mu.Unlock()
 
 	w.endStallAfterProgress()
-	w.times.Cap(clusters, limit)
-	return w.times.Time(clusters)
+	return w.watch.Credit(clusters, limit)
 }
 
-// endStallAfterProgress forgets the current stall if the bank has made progress since. The caller holds the lock.
+// endStallAfterProgress ends the current stall if the bank has made progress since. The caller holds the lock.
 func (w *stallWatcher) endStallAfterProgress() {
-	if w.current != nil && w.current.progressAt != time.Duration(w.lastProgress.Load()) {
-		w.current = nil
-		w.times.Restart()
-		w.noteStallEnded()
+	if w.watch.NoteProgress(time.Duration(w.lastProgress.Load())) {
+		w.display.events.Send(events.Recovered{})
 	}
 }
 
@@ -169,84 +141,91 @@ func (w *stallWatcher) tick(ctx context.Context, now, elapsed time.Duration) {
 		w.display.endWait()
 		return
 	}
-	if len(w.waits) == 0 {
-		w.betweenWaits(ctx, now, elapsed)
-		return
-	}
 
 	var open []awaited
 	for wait := range w.waits {
 		open = append(open, wait.awaited)
 	}
-	waits := summarize(open)
-	progressAt := time.Duration(w.lastProgress.Load())
-	stillSince := max(progressAt, waits.since)
+	seen := w.observe(now, elapsed)
+	if open == nil {
+		found := w.watch.Step(seen)
+		w.loseBySilence(found.Silent)
+		if !w.followCalls(ctx, now) && !found.Lasts {
+			w.display.endWait()
+		}
+		return
+	}
 
-	switch {
-	case !waits.first.isOwed():
-		w.display.showExcusedWait(waits.first, now-stillSince)
-	case w.current != nil:
-		w.follow(ctx, waits, now, elapsed)
-	case now-stillSince >= samplingDelay:
-		w.current = &stall{progressAt: progressAt, began: stillSince, waits: waits}
-		w.times.Add(w.look(0), nil, 0) // a node that has answered since an earlier stall is no longer silent
+	waits := summarize(open)
+	if !waits.first.isOwed() {
+		w.display.showExcusedWait(waits.first, now-max(seen.ProgressAt, waits.since))
+		return
+	}
+
+	seen.IsOwed, seen.Since, seen.Owing = true, waits.since, waits.owing
+	switch found := w.watch.Step(seen); {
+	case found.Begins:
+		w.stalledWaits = waits
 		w.sample(ctx, 0)
+	case found.Lasts:
+		w.stalledWaits = waits.continuing(w.stalledWaits)
+		w.sample(ctx, found.Age)
+		w.follow(found, now)
 	default:
 		w.display.endWait()
 	}
 }
 
-// betweenWaits is the tick at which no wait is open. In a stall the silence of a node goes on, since the runner's own
-// calls to that node take seconds. The caller holds the lock.
-func (w *stallWatcher) betweenWaits(ctx context.Context, now, elapsed time.Duration) {
-	if w.current != nil {
-		w.times.Add(w.look(elapsed), nil, 0)
-		w.findHungNode()
-	}
-	if !w.followCalls(ctx, now) && w.current == nil {
-		w.display.endWait()
-	}
-}
-
-// follow adds one tick to the current stall, and shows what is due. The caller holds the lock.
-func (w *stallWatcher) follow(ctx context.Context, waits waitSummary, now, elapsed time.Duration) {
-	current := w.current
-	current.waits = waits.continuing(current.waits)
-
-	look := w.look(elapsed)
-	if w.times.Add(look, waits.owing, w.session.Backlog()) {
-		current.began, current.slowFor, current.isShown = now, 0, false
-		w.noteStallEnded()
-	}
-	age := now - current.began
-	w.sample(ctx, age)
-
-	isSlow := progress.IsSlow(look)
-	if isSlow && age >= progress.StallAfter {
-		current.slowFor += elapsed
-		w.wasSlow = w.wasSlow || current.slowFor >= w.limits.current().StuckCheck()/slowShare
-		w.noteSlowAnswers()
-	}
-	w.findHungNode()
-
-	failsIn := w.failsIn(waits.owing)
-	w.display.showStall(w.facts.headline(current.waits, age), failsIn, isSlow && current.slowFor >= time.Second)
-	if age >= progress.StallAfter && !current.isShown {
-		current.isShown = true
-		w.show(now, failsIn)
-	}
-	if current.isShown {
-		w.shownUntil = now
-	}
-}
-
-// look returns the latest answers of the nodes.
-func (w *stallWatcher) look(elapsed time.Duration) progress.Look {
+// observe returns the latest answers of the nodes, and the limits that hold now. The caller holds the lock.
+func (w *stallWatcher) observe(now, elapsed time.Duration) stall.Observation {
 	look := progress.Look{Elapsed: elapsed, Paused: stallTick}
 	for _, id := range w.latestSituation.running {
 		look.Nodes = append(look.Nodes, w.sampler.answerOf(id, w.facts.clusterOf[id]))
 	}
-	return look
+
+	whole, deadline := w.limits.current().StuckCheck(), w.limits.settings.Deadline
+	limits := stall.Limits{StuckCheck: whole}
+	if w.latestSituation.canFail {
+		// With a long deadline or a short stuck check, the tries of a command take longer than that check.
+		limits.FailsAfter = max(whole, maxTries*deadline+max(lastTryTime(whole), deadline))
+	}
+	if w.latestSituation.checksSilence {
+		limits.Silence = w.silenceLimit()
+	}
+
+	progressAt := time.Duration(w.lastProgress.Load())
+	return stall.Observation{Now: now, ProgressAt: progressAt, Look: look, Backlog: w.session.Backlog(), Limits: limits}
+}
+
+// follow shows what is due in a stall that lasts. The caller holds the lock.
+func (w *stallWatcher) follow(found stall.Finding, now time.Duration) {
+	if found.Moved {
+		w.display.events.Send(events.Recovered{})
+	}
+	if found.IsSlow {
+		w.display.events.Send(events.SlowAnswers{})
+	}
+	w.loseBySilence(found.Silent)
+	if w.loss.isLost() {
+		found.FailsIn = 0
+	}
+
+	w.display.showStall(w.facts.headline(w.stalledWaits, found.Age), found.FailsIn, found.IsSlow && found.SlowFor >= time.Second)
+	if found.IsDue {
+		w.show(found.FailsIn)
+	}
+	if found.Age >= stall.Shown {
+		w.shownUntil = now
+	}
+}
+
+// loseBySilence declares the set lost by a node that has been silent for too long, unless id is "".
+func (w *stallWatcher) loseBySilence(id string) {
+	if id != "" && !w.loss.isLost() {
+		w.hungNode = id
+		w.keep()
+		w.loss.declare()
+	}
 }
 
 // sample asks the nodes again, in a stall of some age.
@@ -256,58 +235,13 @@ func (w *stallWatcher) sample(ctx context.Context, age time.Duration) {
 	}
 }
 
-// longestSilence returns the node that has left a call of Status unanswered for the longest time, if that can fail the
-// set.
-func (w *stallWatcher) longestSilence() (id string, silence time.Duration) {
-	if !w.latestSituation.checksSilence {
-		return "", 0
-	}
-	for _, node := range w.latestSituation.running {
-		if w.times.Silence(node) > silence {
-			id, silence = node, w.times.Silence(node)
-		}
-	}
-	return id, silence
-}
-
 // silenceLimit is as long as a stuck check, or as a longer deadline: a user may hold a node in a debugger.
 func (w *stallWatcher) silenceLimit() time.Duration {
 	return max(w.limits.current().StuckCheck(), w.limits.settings.Deadline)
 }
 
-// findHungNode declares the set lost if a node has been silent for too long.
-func (w *stallWatcher) findHungNode() {
-	id, silence := w.longestSilence()
-	if silence >= w.silenceLimit() && !w.loss.isLost() {
-		w.hungNode = id
-		w.keep()
-		w.loss.declare()
-	}
-}
-
-// failsIn returns after how much more time without progress the set fails, or 0 if this stall cannot fail it.
-func (w *stallWatcher) failsIn(owing []int) time.Duration {
-	if !w.latestSituation.canFail || w.loss.isLost() {
-		return 0
-	}
-
-	var longest time.Duration
-	for _, cluster := range owing {
-		longest = max(longest, w.times.Time([]int{cluster}))
-	}
-
-	// With a long deadline or a short stuck check, the tries of a command take longer than that check.
-	whole, deadline := w.limits.current().StuckCheck(), w.limits.settings.Deadline
-	left := max(whole, maxTries*deadline+max(lastTryTime(whole), deadline)) - longest
-
-	if id, silence := w.longestSilence(); id != "" {
-		left = min(left, w.silenceLimit()-silence)
-	}
-	return max(left, time.Second)
-}
-
 // show shows the facts of the current stall. A set that has broken the protocol need not wait any longer.
-func (w *stallWatcher) show(now, failsIn time.Duration) {
+func (w *stallWatcher) show(failsIn time.Duration) {
 	if w.loss.isLost() {
 		return
 	}
@@ -317,14 +251,16 @@ func (w *stallWatcher) show(now, failsIn time.Duration) {
 		failsIn = 0
 	}
 
-	w.shown = w.facts.gather(w.current, w.latestSituation, now)
+	w.shown = w.gather(w.latestSituation)
 	w.showUnlessTooMany(w.shown, failsIn)
 }
 
 func (w *stallWatcher) showUnlessTooMany(facts *record.Stall, failsIn time.Duration) {
 	w.shownStalls++
 	if w.shownStalls <= maxShownStalls {
-		w.showStall(facts, failsIn)
+		shown := *facts
+		shown.OffersStacks = w.facts.hasStacks()
+		w.display.events.Send(events.Stalled{Set: w.display.setNumber, Topology: w.facts.topology, Facts: &shown, FailsIn: failsIn})
 	}
 }
 
@@ -339,9 +275,18 @@ func (w *stallWatcher) keepFacts() {
 
 // keep is keepFacts for a caller that holds the lock. The first stall that decides a set stays.
 func (w *stallWatcher) keep() {
-	if w.kept == nil && w.current != nil {
-		w.kept = w.facts.gather(w.current, w.latestSituation, w.clock.now())
+	if w.kept == nil {
+		w.kept = w.gather(w.latestSituation)
 	}
+}
+
+// gather returns the facts of the current stall, or nil if there is none. The caller holds the lock.
+func (w *stallWatcher) gather(situation situation) *record.Stall {
+	began, lasts := w.watch.Began()
+	if !lasts {
+		return nil
+	}
+	return w.facts.gather(w.stalledWaits, situation, began, w.clock.now())
 }
 
 // foundHungNode returns the node that has left a call of Status unanswered for as long as a stuck check lasts, or "".
@@ -358,22 +303,22 @@ func (w *stallWatcher) recordIn(set *record.Set, interrupted bool) {
 	defer w.mu.Unlock()
 
 	w.endStallAfterProgress()
-	set.SlowStall = w.wasSlow
-	lasts := w.current != nil
+	set.SlowStall = w.watch.WasSlow()
+	_, lasts := w.watch.Began()
 
 	switch {
 	case w.kept != nil:
 		set.Stall = w.kept
 		set.Stall.Hung = lasts || w.loss.endsSet()
 	case lasts:
-		set.Stall = w.facts.gather(w.current, w.situation(), w.clock.now())
+		set.Stall = w.gather(w.situation())
 		set.Stall.Hung = interrupted
-	case interrupted && w.shown != nil && w.clock.now()-w.shownUntil < progress.StallAfter:
+	case interrupted && w.shown != nil && w.clock.now()-w.shownUntil < stall.Shown:
 		facts := *w.shown // the user has pressed Ctrl-C because of these
 		facts.Nodes = slices.Clone(facts.Nodes)
 		facts.Hung, facts.IsOver = true, true
 		set.Stall = &facts
 	}
-	w.current = nil
+	w.watch.End()
 	w.display.forgetWait()
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"paxbank/client/nodes/progress"
+	"paxbank/client/nodes/rpc"
 	"paxbank/client/nodes/session"
 	"paxbank/client/support/lists"
 )
@@ -288,7 +289,7 @@ func (s *starter) restartEndedNodes(ctx context.Context) error {
 
 	for _, id := range restarted {
 		if err := s.control.configureAgain(ctx, id); err != nil {
-			return readableError(err)
+			return rpc.Readable(err)
 		}
 		s.nodes.markStartedDisconnected(id)
 		s.record.note(s.record.set.Set.Line, "node %s restarted with the state on its disk", id)

@@ -11,6 +11,7 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/nodes/progress"
+	"paxbank/client/nodes/rpc"
 	"paxbank/client/record"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -65,7 +66,7 @@ func (c *finalStuckChecker) checkUnresponsiveNode(ctx context.Context) []record.
 		defer cancel()
 
 		_, err := c.control.connections.Control(id).Status(ctx, &pb.StatusRequest{}, grpc.WaitForReady(true))
-		return !failedWith(err, codes.DeadlineExceeded)
+		return !rpc.FailedWith(err, codes.DeadlineExceeded)
 	}
 
 	// The node owes its answer even if no cluster answers, and the watcher may have seen it silent for long.

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
+	"time"
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/record"
@@ -32,7 +33,7 @@ func (t *tracer) storeTrace(ctx context.Context) {
 	} else if t.proxy.inUse || t.proxy.hasFailedElection {
 		t.addProxyMessages(ctx, setTrace)
 	}
-	addCrashes(setTrace, set.Crashed)
+	addCrashes(setTrace, set)
 
 	packed, err := trace.Pack(setTrace)
 	if err != nil {
@@ -67,17 +68,19 @@ func (t *tracer) addProxyMessages(ctx context.Context, setTrace *trace.Trace) {
 	})
 }
 
-// addCrashes adds an event to a trace for each node that has crashed. crashed maps the nodes to how their processes
-// ended. The time of a crash is not known, so the event stands after the node's last sign of life. A node without one
-// gets none.
-func addCrashes(setTrace *trace.Trace, crashed map[string]string) {
-	for _, id := range slices.Sorted(maps.Keys(crashed)) {
-		last := lastSignOfLife(setTrace, id)
-		if last >= 0 {
-			crash := trace.Event{Time: last, Kind: trace.Live, Node: id, Text: crashed[id]}
-			setTrace.Events = append(setTrace.Events, crash)
+// addCrashes adds an event to a trace for each node that has crashed in a set. If the time of a crash is not known, the
+// event stands after the node's last sign of life. A node without one then gets none.
+func addCrashes(setTrace *trace.Trace, set *record.Set) {
+	for _, id := range slices.Sorted(maps.Keys(set.Crashed)) {
+		at := lastSignOfLife(setTrace, id)
+		if i := slices.IndexFunc(set.Crashes, func(c record.Crash) bool { return c.Node == id }); i >= 0 {
+			at = (time.Duration(set.Crashes[i].At) - set.Started).Microseconds()
+		}
+		if at >= 0 {
+			setTrace.Events = append(setTrace.Events, trace.Event{Time: at, Kind: trace.Live, Node: id, Text: set.Crashed[id]})
 		}
 	}
+
 	slices.SortStableFunc(setTrace.Events, func(a, b trace.Event) int { return cmp.Compare(a.Time, b.Time) })
 }
 

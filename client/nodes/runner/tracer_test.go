@@ -121,7 +121,7 @@ func TestTraceOfProcessesThatEnd(t *testing.T) {
 		Commands: []trace.Command{{Node: "n1", End: 20, Outcome: "committed"}, {Node: "n1", End: 90, Outcome: "unknown"}, {Node: "n2", End: 95, Outcome: "committed"}},
 		Events:   []trace.Event{{Time: 30, Kind: trace.Send, Node: "n1", To: "n2"}, {Time: 40, Kind: trace.Send, Node: "n2", To: "n1", Lost: true}},
 	}
-	addCrashes(tr, map[string]string{"n1": "exit status 1", "n3": "exit status 2"})
+	addCrashes(tr, &record.Set{Crashed: map[string]string{"n1": "exit status 1", "n3": "exit status 2"}})
 	want := trace.Event{Time: 30, Kind: trace.Live, Node: "n1", Text: "exit status 1"}
 	if len(tr.Events) != 3 || !cmp.Equal(tr.Events[1], want) {
 		t.Errorf("got %+v, want %+v in the middle, and nothing about n3, which was never seen", tr.Events, want)

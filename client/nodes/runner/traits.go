@@ -39,7 +39,9 @@ type bankTraits struct {
 type localProcesses interface {
 	// Printed returns a function that tells what a node has printed since this call.
 	Printed() func(id string) launch.Printed
-	// OnExit sets the function that hears of each node which ends by itself.
+	// HasStacks reports whether the nodes can be asked where their threads stand.
+	HasStacks() bool
+	// OnExit adds a function that hears of each node which ends by itself.
 	OnExit(report func(launch.Exit))
 }
 

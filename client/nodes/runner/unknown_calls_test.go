@@ -12,6 +12,7 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
 	"paxbank/client/nodes/fakebank"
+	"paxbank/client/record/events"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -29,7 +30,9 @@ func TestCarried(t *testing.T) {
 			return fakebank.Swallow
 		}
 		lost := false
-		r.options.Progress = func(text string) {
+		r.options.Events = func(e events.Event) {
+			shown, _ := e.(events.Progress)
+			text := string(shown)
 			if strings.HasSuffix(text, "line 1") && !lost { // the runner assumes that there is no quorum
 				lost = true
 				r.nodes.live["n2"], r.nodes.live["n3"] = false, false

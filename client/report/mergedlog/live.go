@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 	"paxbank/internal/clock"
 )
 
@@ -39,35 +40,35 @@ func Title(set int, began time.Time) string {
 	return fmt.Sprintf("set %d begins, %s UTC", set, began.UTC().Format("15:04:05.000"))
 }
 
-// SetBegins shows the heading of a set, from which the times then count.
-func (l *Live) SetBegins(set int) {
+// Read is the events.Sink that shows the acts of paxbank.
+func (l *Live) Read(e events.Event) {
 	if l == nil {
 		return
 	}
+	switch e := e.(type) {
+	case events.Began:
+		l.beginSet(e.Set)
+	case events.Happened:
+		if e.Kind == record.Noted {
+			e.Line = 0
+		}
+		l.mark(e.Line, e.Text)
+	case events.Sent:
+		l.mark(e.Call.Command.Line, e.Call.Command.Text+isSent)
+	case events.Ended:
+		l.mark(e.Call.Command.Line, endOf(e.Call))
+	}
+}
+
+// beginSet shows the heading of a set, from which the times then count.
+func (l *Live) beginSet(set int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.setStarted, l.shown = l.now(), 0
 	l.show(heading(l.setStarted.Sub(l.runStarted)) + Title(set, l.setStarted))
 }
 
-// Happened shows an event.
-func (l *Live) Happened(e record.Event) {
-	if e.Kind == record.Noted {
-		e.Line = 0
-	}
-	l.mark(e.Line, e.Text)
-}
-
-// Sent shows that a request is on its way.
-func (l *Live) Sent(c *record.Call) { l.mark(c.Command.Line, c.Command.Text+" is sent") }
-
-// Ended shows the answer to a request.
-func (l *Live) Ended(c *record.Call) { l.mark(c.Command.Line, c.Command.Text+" ends: "+answer(c)) }
-
 func (l *Live) mark(line int, text string) {
-	if l == nil {
-		return
-	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.add("", withLine(line, text))

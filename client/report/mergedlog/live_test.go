@@ -9,6 +9,7 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 	"paxbank/internal/testenv"
 )
 
@@ -27,11 +28,11 @@ func TestLiveShowsEachLineOnceItIsComplete(t *testing.T) {
 	}
 
 	call := &record.Call{Command: testset.Command{Line: 2, Text: "(1, 2, 3)"}, Reply: outcome.Reply{Outcome: outcome.Committed}}
-	live.SetBegins(4)
-	live.Sent(call)
+	live.Read(events.Began{Set: 4})
+	live.Read(events.Sent{Call: call})
 	grow("earlier\nloc")
 	grow("earlier\nlocked\a\n")
-	live.Ended(call)
+	live.Read(events.Ended{Call: call})
 
 	want := []string{
 		"=== at 1.000000 s: set 4 begins, 00:00:01.000 UTC",
@@ -56,7 +57,7 @@ func TestLiveEndsAFloodUntilTheNextSet(t *testing.T) {
 		t.Errorf("%d bytes, ending with %q", size, last)
 	}
 
-	live.SetBegins(2)
+	live.Read(events.Began{Set: 2})
 	if live.printed("n1", "new\n"); !strings.HasSuffix(last, "| new") {
 		t.Errorf("the next set ends with %q", last)
 	}

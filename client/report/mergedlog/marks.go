@@ -1,8 +1,10 @@
 package mergedlog
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"paxbank/client/input/outcome"
@@ -18,7 +20,7 @@ const maxMarked = 2000
 // those on the blamed lines of the test set.
 func Marks(set *record.Set, blamed []int) (marks []Line) {
 	if set.Console != nil { // it executes the commands itself, at times that nobody sees
-		return nil
+		return ending(set)
 	}
 	mark := func(at time.Duration, line int, text string) {
 		marks = append(marks, Line{At: at - set.Started, Text: withLine(line, text)})
@@ -40,10 +42,36 @@ func Marks(set *record.Set, blamed []int) (marks []Line) {
 		}
 	}
 	for i := range set.Calls {
-		if c := &set.Calls[i]; len(set.Calls) <= maxMarked || isBlamed(c, blamed) {
-			mark(c.Start, c.Command.Line, c.Command.Text+isSent+requestID(c))
-			mark(answered(c), c.Command.Line, c.Command.Text+endsWith+answer(c))
+		c := &set.Calls[i]
+		if len(set.Calls) > maxMarked && !isBlamed(c, blamed) {
+			continue
 		}
+		if c.WhyNotSent() == "" {
+			mark(c.Start, c.Command.Line, c.Command.Text+isSent+requestID(c))
+		}
+		mark(answered(c), c.Command.Line, endOf(c))
+	}
+	return append(marks, ending(set)...)
+}
+
+// ending returns the marks of what has ended a set early: a crash, a hang, or paxbank itself.
+func ending(set *record.Set) (marks []Line) {
+	mark := func(at time.Duration, text string) { marks = append(marks, Line{At: at - set.Started, Text: text}) }
+	for _, crash := range set.Crashes {
+		exception := strings.Join(strings.Fields(strings.Join(crash.Exception, " ")), " ")
+		mark(cmp.Or(time.Duration(crash.At), set.Ended), crash.Node+" has crashed: "+cmp.Or(exception, crash.Reason))
+	}
+
+	if stall := set.Stall; stall != nil && stall.Hung {
+		mark(set.Ended, "the bank hangs: "+stall.Missing(true))
+		for _, node := range stall.Nodes {
+			if len(node.Stacks) > 0 {
+				mark(set.Ended, node.ID+" stands at "+strings.Join(node.Stacks[0].Frames, " < "))
+			}
+		}
+	}
+	if set.CutShort() {
+		mark(set.Ended, "the set ends here, since "+set.Unfinished)
 	}
 	return marks
 }
@@ -76,6 +104,11 @@ func requestID(c *record.Call) string {
 		return ""
 	}
 	return fmt.Sprintf("%s%d", asRequest, c.Timestamp)
+}
+
+// endOf says how a request has ended, or why it was not sent.
+func endOf(c *record.Call) string {
+	return c.Command.Text + endsWith + cmp.Or(c.WhyNotSent(), answer(c))
 }
 
 func answer(c *record.Call) string {

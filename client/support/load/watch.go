@@ -6,6 +6,7 @@ import (
 	"path"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -37,6 +38,7 @@ type Watch struct {
 	// block.
 	OnHeavy func()
 
+	pid  atomic.Int64 // that is followed, or 0
 	mu   sync.Mutex
 	look func()                   // takes a sample now, or is nil
 	seen [LongDelay + 1]time.Time // when each delay was seen last
@@ -49,6 +51,7 @@ func (w *Watch) Follow(pid int) (stop func()) {
 	}
 	r := machine()
 	last := r.sample(pid)
+	w.pid.Store(int64(pid))
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	var timer *time.Timer
@@ -67,8 +70,17 @@ func (w *Watch) Follow(pid int) (stop func()) {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		w.look = nil
+		w.pid.Store(0)
 		timer.Stop()
 	}
+}
+
+// ProcessorTime returns what the processes have used. It is 0 while none is followed, and where the system does not tell.
+func (w *Watch) ProcessorTime() (used time.Duration) {
+	if pid := w.pid.Load(); pid != 0 {
+		used, _ = TreeCPU([]int{int(pid)})
+	}
+	return used
 }
 
 // Delay returns the worst one between a moment and now.

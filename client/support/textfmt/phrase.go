@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"strings"
 )
 
 // If formats a text as fmt.Sprintf does if a condition holds, and otherwise returns "".
@@ -13,6 +14,12 @@ func If(holds bool, format string, args ...any) string {
 		return ""
 	}
 	return fmt.Sprintf(format, args...)
+}
+
+// Capitalized returns a text of ours, which is ASCII at its start, as the beginning of a sentence.
+func Capitalized(text string) string {
+	first := min(len(text), 1)
+	return strings.ToUpper(text[:first]) + text[first:]
 }
 
 // InBrackets returns a message in parentheses after a space, or "" if the message is empty.

@@ -13,7 +13,7 @@ import (
 var raced = []string{
 	"adapter", "client/bench", "client/cli/dialogue", "client/cli/watch", "client/console/describe", "client/console/operator",
 	"client/explore/shrink", "client/grade/deps/downloadproxy", "client/grade/gradebook", "client/grade/machine",
-	"client/grade/toolchain", "client/grade/worker", "client/harness", "client/nodes/doctor", "client/nodes/launch",
+	"client/support/toolchain", "client/grade/worker", "client/harness", "client/nodes/doctor", "client/nodes/launch",
 	"client/nodes/quota", "client/nodes/readiness", "client/nodes/rpc", "client/nodes/runner", "client/nodes/session",
 	"client/report", "client/report/mergedlog", "client/support/load", "internal/child", "internal/links",
 	"server", "server/service", "server/storage", "server/transport",

@@ -10,7 +10,7 @@ import {headingOf, isFault, isWarmUp, Model, type Story} from './model';
 import {balances, panel, verdict} from './panel';
 import {Scale} from './scale';
 import {tell, type Sentence} from './tell';
-import {count, duration, esc, said, words} from './text';
+import {count, duration, esc, said, words, isUnsent} from './text';
 
 const icons = {
   play: '<svg viewBox="0 0 16 16" aria-hidden="true"><path d="M4.5 2.6v10.8a.6.6 0 0 0 .9.5l8.6-5.4a.6.6 0 0 0 0-1L5.4 2.1a.6.6 0 0 0-.9.5z"/></svg>',
@@ -355,6 +355,7 @@ ${d.background}<g fill="none" mask="url(#past)">${d.ink}</g>${d.text}<g class="h
     if (isStep(c)) return esc(c.message ?? '');
     if (isFault(c)) return c.kind === 'leader_fail' ? esc((c.nodes ?? []).join(' ')) : '';
     if (c.kind === 'reshard') return esc(c.message ?? '');
+    if (isUnsent(c)) return 'not sent';
     const apart = network.whole ? '' : `<span class="hidden">. ${esc(network.text)}</span>`;
     const got = c.outcome === 'value' ? `returns ${c.value ?? 0}` : words(c.outcome ?? '');
     if (finding?.wanted) return esc(`${got}, expected ${words(finding.wanted)}`) + apart;

@@ -7,7 +7,7 @@ import {drawHold} from './holds';
 import {arrival, groupOf, isFailure, isFault, isReturn, type Model, type Story} from './model';
 import type {Network} from './network';
 import type {Scale} from './scale';
-import {duration, esc, words} from './text';
+import {duration, esc, words, isUnsent} from './text';
 
 const tones: Record<string, string> = {committed: 'var(--C)', value: 'var(--C)', aborted: 'var(--A)', insufficient_funds: 'var(--warn)'};
 
@@ -165,7 +165,7 @@ export function closedRow(model: Model, l: Layout, i: number, height: number, fi
   // A command that waits is sent to other nodes too, so the last request need not be the one that was answered.
   const answered = c.outcome !== undefined && !['unknown', 'unavailable'].includes(c.outcome);
   const asked = (answered ? c.answerer ?? c.node : undefined) ?? request?.to ?? c.node, x1 = asked ? l.x.get(asked) : undefined;
-  if (x1 === undefined) return s;
+  if (x1 === undefined || isUnsent(c)) return s;
   s += arrow(l.client, mid - 9, x1, mid - 8, colour, 1.6, {keep: [0, 7]});
   const done = c.outcome === 'committed', changes = new Map<string, string[]>();
   if (model.isCross(c)) {

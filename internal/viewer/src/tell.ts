@@ -4,7 +4,7 @@ import type {Command, Event as TraceEvent} from './types.gen';
 import type {Missing} from './findings';
 import {errorOf, isReply} from './draw';
 import {arrival, groupOf, isFault, type Model, type Story} from './model';
-import {duration, list, words} from './text';
+import {duration, list, words, isUnsent} from './text';
 
 export interface Sentence {
   t: number;
@@ -25,7 +25,7 @@ export function tell(model: Model, i: number, story: Story, gone: readonly Missi
   const to = moves ? model.trace.clusters.findIndex(k => k.id === c.cluster) : model.clusterOf(c.to, c);
   const network = model.network(c.end);
   if (c.kind === 'reshard') return [{t: c.end, last: true, text: c.message ?? ''}];
-  if (!c.attempts && c.message?.startsWith('not sent')) return [{t: c.end, last: true, text: `The request is ${c.message}.`}];
+  if (isUnsent(c)) return [{t: c.end, last: true, text: `The request is ${c.message}.`}];
   const step = (d: Command) => { say(d.end, `${(d.message ?? '').replace(/^(?=[a-z]+ )./, first => first.toUpperCase())}.`); };
   story.steps.filter(d => d.kind !== 'kill' && d.kind !== 'restart').forEach(step);
   const held = model.holds.filter(h => !isFault(c) && h.start < c.start && h.end > c.start);

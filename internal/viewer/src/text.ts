@@ -32,3 +32,6 @@ export const words = (outcome: string): string => outcome.replaceAll('_', ' ');
 
 export const list = (items: readonly string[]): string =>
   items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
+
+/** Whether paxbank has left a command unsent. Its message then says why. */
+export const isUnsent = (c: {attempts?: number, message?: string}): boolean => !c.attempts && !!c.message?.startsWith('not sent');

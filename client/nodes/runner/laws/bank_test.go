@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/test/bufconn"
 
+	"paxbank/client/nodes/running/runningtest"
 	"paxbank/internal/links"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
@@ -64,6 +64,7 @@ type modelBank struct {
 	pace
 	habits
 	lockState
+	network  runningtest.Network
 	mu       sync.Mutex
 	seed     uint64
 	top      *topology.Topology
@@ -102,7 +103,6 @@ type modelNode struct {
 	bank      *modelBank
 	cluster   *modelCluster
 	id        string
-	listener  *bufconn.Listener
 	server    *grpc.Server
 	live      bool
 	ended     bool // its process
@@ -123,13 +123,13 @@ func startModelBank(top *topology.Topology, p pace, h habits, seed uint64, log *
 		c := &modelCluster{}
 		for i, member := range cluster.Nodes {
 			cluster.Nodes[i].Address = address(member.ID)
-			n := &modelNode{bank: b, cluster: c, id: member.ID, listener: bufconn.Listen(1 << 14)}
+			n := &modelNode{bank: b, cluster: c, id: member.ID}
 			n.server = grpc.NewServer(append(log.interceptors(member.ID), grpc.ChainUnaryInterceptor(n.travel))...)
 			pb.RegisterBankServer(n.server, n)
 			pb.RegisterControlServer(n.server, n)
 			pb.RegisterInspectServer(n.server, n)
 			pb.RegisterShardsServer(n.server, n)
-			go n.server.Serve(n.listener)
+			go n.server.Serve(b.network.Listen(n.id))
 			b.nodes[n.id], c.nodes = n, append(c.nodes, n)
 		}
 		b.clusters = append(b.clusters, c)
@@ -185,7 +185,7 @@ func (b *modelBank) has(mistake lockMistake) bool {
 }
 
 func (b *modelBank) dial(ctx context.Context, address string) (net.Conn, error) {
-	return b.nodes[path.Base(address)].listener.DialContext(ctx)
+	return b.network.Dial(ctx, path.Base(address))
 }
 
 func (b *modelBank) stop() {

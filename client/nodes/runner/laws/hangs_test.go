@@ -13,10 +13,11 @@ import (
 	"paxbank/client/judge/result"
 	"paxbank/client/nodes/runner"
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 	"paxbank/internal/testenv"
 )
 
-// shownStall is a call of Options.Stalled, with its time in the run.
+// shownStall is an events.Stalled, with its time in the run.
 type shownStall struct {
 	at    time.Duration
 	facts *record.Stall
@@ -27,9 +28,9 @@ func (x *trial) watch(t *testing.T, interruptAt time.Duration) (set record.Set, 
 	x.rules = setting.Lenient
 	adjust := func(o *runner.Options) {
 		o.Processes = startedHere{o.Processes.(*modelBank)}
-		o.Stalled = func(_ int, facts *record.Stall, _ time.Duration) {
-			shown = append(shown, shownStall{time.Since(o.Started), facts})
-		}
+		o.Events = onStall(func(e events.Stalled) {
+			shown = append(shown, shownStall{time.Since(o.Started), e.Facts})
+		})
 	}
 	x.withRunner(t, nil, adjust, func(p *plan.Plan, _ *modelBank, r *runner.Runner) {
 		ctx, interrupt := context.WithCancel(context.Background())

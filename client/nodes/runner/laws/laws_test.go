@@ -17,6 +17,7 @@ import (
 	"paxbank/client/judge/result"
 	"paxbank/client/nodes/runner"
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 	"paxbank/internal/testenv"
 )
 
@@ -180,8 +181,8 @@ func TestABankIsNotIdleWhileAMessageMayBeUnderWay(t *testing.T) {
 func TestAFollowerGetsTimeForAnEntryThatArrivesAtTheEnd(t *testing.T) {
 	var bank *modelBank
 	addEntry := func(o *runner.Options) {
-		o.Progress = func(text string) {
-			if strings.Contains(text, "collecting") {
+		o.Events = func(e events.Event) {
+			if text, _ := e.(events.Progress); strings.Contains(string(text), "collecting") {
 				defer bank.enter()()
 				bank.status, bank.clusters[0].firstUsed = 10*time.Millisecond, time.Now() // n3 is slow for a moment
 				bank.clusters[0].append()

@@ -16,9 +16,9 @@ import (
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/indexed"
 	"paxbank/client/judge/result"
-	"paxbank/client/nodes/progress"
 	"paxbank/client/nodes/runner"
-	"paxbank/client/record"
+	"paxbank/client/nodes/stall"
+	"paxbank/client/record/events"
 	"paxbank/client/record/speed"
 	"paxbank/internal/testenv"
 )
@@ -176,11 +176,11 @@ func (c contestant) play(t *testing.T, name string) (rows string) {
 
 	endWithReset := func(o *runner.Options) {
 		o.EndsWithReset = !c.kept
-		o.Stalled = func(set int, facts *record.Stall, _ time.Duration) {
-			if isQuick := max(c.election, c.resend) < progress.StallAfter; c.mistake == "" && isQuick {
-				t.Errorf("a right bank shows a stall in %s %d: %s", name, set, facts.Missing(true))
+		o.Events = onStall(func(e events.Stalled) {
+			if isQuick := max(c.election, c.resend) < stall.Shown; c.mistake == "" && isQuick {
+				t.Errorf("a right bank shows a stall in %s %d: %s", name, e.Set, e.Facts.Missing(true))
 			}
-		}
+		})
 	}
 	var points []string
 	x.withRunner(t, nil, endWithReset, func(p *plan.Plan, bank *modelBank, r *runner.Runner) {

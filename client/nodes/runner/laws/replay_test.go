@@ -24,6 +24,7 @@ import (
 	"paxbank/client/nodes/progress"
 	"paxbank/client/nodes/runner"
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 	"paxbank/internal/testenv"
 )
 
@@ -147,6 +148,17 @@ func (startedHere) Printed() func(id string) launch.Printed {
 
 func (startedHere) OnExit(func(launch.Exit)) {}
 
+func (startedHere) HasStacks() bool { return false }
+
+// onStall returns a sink that reads only stalls.
+func onStall(read func(events.Stalled)) events.Sink {
+	return func(e events.Event) {
+		if stalled, isStall := e.(events.Stalled); isStall {
+			read(stalled)
+		}
+	}
+}
+
 // play runs the sets, and calls show after each with what has happened in it.
 func (x *replay) play(t *testing.T, show func(lines []transcriptLine, set *record.Set, err error)) {
 	log := new(transcript)
@@ -162,18 +174,18 @@ func (x *replay) play(t *testing.T, show func(lines []transcriptLine, set *recor
 		if x.slow {
 			o.Outstanding = 1 // of two commands that time out at the same instant, either could get the stuck check
 		}
-		o.Progress = func(text string) {
+		show := func(text string) {
 			// Timers write the countdown and the count of a batch. They may fire at the same instant, in either order.
 			_, isLongWait := progress.ParseLongWait(text)
 			fromTimer := isLongWait || strings.HasSuffix(text, "commands done")
-			if !fromTimer && step.Swap(text) != text { // the step is shown again after a long wait
+			if !fromTimer && text != "" && step.Swap(text) != text { // the step is shown again after a long wait
 				log.add("paxbank", "shows: "+text)
 			}
 		}
-		o.Notice = func(text string) { log.add("paxbank", "says: "+text) }
-		o.Stalled = func(_ int, facts *record.Stall, failsIn time.Duration) {
-			log.add("paxbank", fmt.Sprintf("sees: %s; %d nodes; the set fails in %.0f s", facts.Missing(true), len(facts.Nodes), failsIn.Seconds()))
-		}
+		say := func(text string) { log.add("paxbank", "says: "+text) }
+		o.Events = events.Screen(show, say, onStall(func(e events.Stalled) {
+			log.add("paxbank", fmt.Sprintf("sees: %s; %d nodes; the set fails in %.0f s", e.Facts.Missing(true), len(e.Facts.Nodes), e.FailsIn.Seconds()))
+		}))
 		o.Render = func(now *record.Set, _ testset.Print) string { return asJSON(t, now) }
 		if x.startedHere {
 			o.Processes = startedHere{o.Processes.(*modelBank)}

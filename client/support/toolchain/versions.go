@@ -9,7 +9,6 @@ import (
 	"slices"
 	"sync"
 
-	"paxbank/client/grade/disk"
 	"paxbank/client/support/escape"
 	"paxbank/client/support/sandbox"
 )
@@ -90,7 +89,7 @@ func (v Versions) AgainstShell(l *Language) string {
 // AskInSandbox asks the compiler that builds get for its version, where no file of a submission has a say. It returns
 // "" if there is no answer. scratch gets the temporary files.
 func AskInSandbox(l *Language, policy *sandbox.Policy, scratch string) string {
-	dir, err := disk.MakeScratch(scratch, "version-")
+	dir, err := sandbox.MakeScratch(scratch, "version-")
 	if err != nil {
 		return ""
 	}
