@@ -20,8 +20,9 @@
 //	report    the caller sees the set, and it is written     result_store.go
 //
 // There are two kinds of source. The files nodes_*.go run sets on nodes that serve paxbank's gRPC contract, through
-// package runner. The files console_*.go run sets through a submission's own client program, its console. The files
-// ahead_*.go wrap the first kind, and run later sets on further copies of the bank while an earlier set waits.
+// package runner. The files console_*.go run sets through a submission's own client program, its console. Both run
+// later sets on further copies of the bank while an earlier set waits: package schedule decides, pool.go carries it out, and
+// turn.go holds back the events of such a set. All of it happens on a [Host].
 //
 // The scenarios in testdata/scenarios show whole runs as text.
 //

@@ -63,7 +63,7 @@ func TestNoFileBesideATestSetIsPassedOver(t *testing.T) {
 		{beside: files{"t-expected.csv": "1,\"(1, 2, 3)\"\n"}},
 		{beside: files{"t-expected.csv": "item,balance\n1,7\n"}, want: "t-expected.csv"},
 
-		{beside: files{"topology.yaml": "clusters: [{id: c1, items: 1-9, nodes: [{id: n1}]}]"}, want: "topology.yaml"},
+		{beside: files{"topology.yaml": "clusters: [{id: c1, first_item: 1, last_item: 9, nodes: [{id: n1}]}]\ninitial_balance: 10"}, want: "topology.yaml"},
 		{beside: files{"t.yml": "clusters: []"}, want: "t.yml"},
 		{beside: files{"t.topology.yml": ""}, want: "t.topology.yml"},
 		{beside: files{"t.yml": "sections: []\n"}},

@@ -31,6 +31,7 @@ var same = cmp.Options{
 	cmpopts.IgnoreFields(Set{}, "Trace"),          // it has a file of its own
 	cmpopts.IgnoreFields(Set{}, "StepDivisor"),    // only tests set it
 	cmpopts.IgnoreFields(Stall{}, "OffersStacks"), // it holds only while the stall lasts
+	cmpopts.IgnoreFields(Crash{}, "Log"),          // likewise
 	// These are set where a file is read.
 	cmpopts.IgnoreFields(Problem{}, "GuessedKind"),
 	cmpopts.IgnoreFields(Set{}, "HoldersUnknown", "Unsteady"),

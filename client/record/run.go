@@ -8,6 +8,7 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
+	"paxbank/client/support/textfmt"
 	"paxbank/internal/topology"
 )
 
@@ -308,10 +309,7 @@ type Call struct {
 
 // WhyNotSent returns a text such as "not sent: the set had already failed", or "" if the call was sent.
 func (c *Call) WhyNotSent() string {
-	if c.Attempts == 0 && strings.HasPrefix(c.Message, "not sent: ") {
-		return c.Message
-	}
-	return ""
+	return textfmt.If(c.Attempts == 0, "%s", c.Message)
 }
 
 // Withhold notes that paxbank has not sent a call, because the bank had stopped answering or the set was lost.

@@ -30,9 +30,9 @@ func TestMeanInterval(t *testing.T) {
 	if math.Abs(m-4) > 1e-9 || math.Abs(math.Log2(low)-(2-2.4843)) > 1e-3 || math.Abs(math.Log2(high)-(2+2.4843)) > 1e-3 {
 		t.Errorf("%v, %v to %v", m, low, high)
 	}
-	// With many values the quantile of the normal distribution is used.
+	// t(99) = 1.984217, from a table.
 	many := slices.Repeat([]float64{1, math.Exp(2)}, 50)
-	if _, low, high = meanInterval(many); math.Abs(math.Log(high/low)-2*1.960*math.Sqrt(100.0/99/100)) > 1e-9 {
+	if _, low, high = meanInterval(many); math.Abs(math.Log(high/low)-2*1.984217*math.Sqrt(100.0/99/100)) > 1e-6 {
 		t.Errorf("%v to %v", low, high)
 	}
 }

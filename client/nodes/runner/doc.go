@@ -56,7 +56,7 @@
 //
 //	waitLimits        how long a wait may last; waits.go lists every wait
 //	setLoss           whether the set is lost, which ends its waits
-//	stallWatcher      keeps the time since the last progress, and gathers the facts of a stall
+//	stallWatcher      asks package stall about the open waits, and gathers the facts of a stall
 //	recorder          adds events and problems to the record
 //	tracer            fetches the events that the nodes record, for the diagram in the report
 //	liveListSender    tells the adapters which nodes are live
