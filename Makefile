@@ -76,10 +76,10 @@ install: build
 # By default, every program with the race detector waits for a second at its end.
 export GORACE ?= atexit_sleep_ms=10
 
-# These settings only save time. make lint runs all of vet. With fewer collections the compiler needs a fifth less, and
-# tests with small heaps a third.
+# These settings only save time. make lint runs all of vet. Without collections the compiler needs a third less, and
+# so do tests with small heaps if they have few.
 test test-all: export GOGC ?= 400
-GO_TEST_FLAGS = -vet=off -timeout $(TIMEOUT)
+GO_TEST_FLAGS = -vet=off -timeout $(TIMEOUT) -toolexec 'env GOGC=off GOMEMLIMIT=1GiB'
 LONG = -tags=pebblegozstd,long
 # Many tests wait, so Go's default of one for each processor would leave a small machine idle.
 SMALL_MACHINE = $(filter 1 2 3,$(shell getconf _NPROCESSORS_ONLN 2>/dev/null))
@@ -89,6 +89,8 @@ ONE_THREAD = $(if $(SMALL_MACHINE),GOMAXPROCS=1)
 
 # Whole programs, examples and tools have mostly long tests. Linking those only to skip them would take time.
 ONLY_LONG = (client/e2e|examples|site|internal/gen|server/sim/cmd)/
+# These test the tools of development, and the rules of the source.
+ONLY_LONG := $(ONLY_LONG)|(internal/(arch|testenv|testenv/suite)|server/sim/mutants|client/report/gradescopetest)$$
 # The program of client/judge tests these. Their few tests of unexported names would compile each a second time.
 ONLY_LONG := $(ONLY_LONG)|client/judge/(diagnosis|statement|expect|onnodes|onconsole)$$
 QUICK = $$($(GO) list -e -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./... | grep -vE '^paxbank/($(ONLY_LONG))')

@@ -281,6 +281,7 @@ func TestABenchmarkOfABusyMachineIsNotSaved(t *testing.T) {
 }
 
 func TestViewServesEveryLinkAndNothingElse(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	p := newBenchProject(t)
 	p.expect(0, fakeBankFlags+"--sweep read=0,50 --sweep skew=0,0.5")

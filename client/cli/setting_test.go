@@ -159,6 +159,7 @@ func inFolderWithTestSet(t *testing.T) {
 }
 
 func TestASettingSurvivesItsCommandAndItsRecord(t *testing.T) {
+	testenv.Long(t)
 	inFolderWithTestSet(t)
 	for seed := range uint64(settingSeeds) {
 		s := randomSetting(t, rand.New(rand.NewPCG(seed, 0)))
@@ -200,6 +201,7 @@ func TestEveryPartWithAnEffectOutdatesAPass(t *testing.T) {
 }
 
 func TestEveryPartWithAnEffectIsADifferenceBetweenRuns(t *testing.T) {
+	testenv.Long(t)
 	inFolderWithTestSet(t)
 	runWith := func(s setting.Setting) *record.Run {
 		c, p := repeated(t, s)

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"paxbank/client/input/testset"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )
 
@@ -193,7 +194,7 @@ func TestUTF16(t *testing.T) {
 
 // FuzzAnswer: no node gets an item of another cluster, and no text makes reading or learning panic.
 func FuzzAnswer(f *testing.F) {
-	for _, form := range forms {
+	for _, form := range forms[:testenv.Cases(f, len(forms))] {
 		f.Add(strings.NewReplacer("№", "1", "¶", "22", "§", "13").Replace("> go\n> b ¶\n" + form + "\n> "))
 	}
 	top := topology.Default()
