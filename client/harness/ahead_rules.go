@@ -3,6 +3,7 @@ package harness
 import (
 	"slices"
 
+	"paxbank/client/harness/schedule"
 	"paxbank/client/input/plan"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/result"
@@ -27,13 +28,21 @@ func mayRunAhead(p *plan.Plan, o *Options) bool {
 	return o.Overlap && hasSetsToRunAhead && setsAreIndependent && canStartCopies && canRepeatDisturbedSets
 }
 
-// mustRunAlone reports whether the set at a position of the plan must not run at the same time as any other set.
-func mustRunAlone(p *plan.Plan, position int) bool {
+// placeOf says whether the set at a position of the plan may run at the same time as other sets.
+func placeOf(p *plan.Plan, position int) schedule.Set {
 	set := &p.Sets[position]
+
 	isFirst := position == 0                              // shows how many copies of the bank fit on the machine
 	needsOtherNodes := set.Topology != p.Sets[0].Topology // all copies have the topology of the first set
+	fitsCopies := !isFirst && !needsOtherNodes
 	speedMatters := len(set.Commands) > smallSetCommands || hasExpectedSpeed(p, position)
-	return isFirst || needsOtherNodes || speedMatters
+	return schedule.Set{Alone: !fitsCopies || speedMatters, MayHang: fitsCopies, Midflight: set.Midflight()}
+}
+
+// lacksItsSpeed reports whether a set whose speed matters has run beside others, and has not failed by a hang.
+func lacksItsSpeed(p *plan.Plan, position int, a *attempt) bool {
+	hasHung := a.verdict.Verdict == result.Fail && a.record.Stall != nil && a.record.Stall.Hung
+	return placeOf(p, position).Alone && a.overlapped && !hasHung && !a.record.CutShort()
 }
 
 // hasExpectedSpeed reports whether the expected file demands a throughput or a latency of the set at a position.

@@ -57,7 +57,7 @@ func TestWhichSetsRunAlone(t *testing.T) {
 	} {
 		p := fourSets(t)
 		c.change(p)
-		if alone := mustRunAlone(p, 2); alone != c.alone {
+		if alone := placeOf(p, 2).Alone; alone != c.alone {
 			t.Errorf("%s: runs alone is %t", name, alone)
 		}
 	}

@@ -40,6 +40,8 @@ func (s *aheadSource) executeAndJudge(ctx context.Context, position int) (*attem
 		switch {
 		case ranAhead.result.isUnreliable && ctx.Err() == nil:
 			s.results.discard(a, discardedWithItsNodes, noMeasuredLoad)
+		case lacksItsSpeed(s.plan, position, a):
+			s.results.discard(a, discardedForItsSpeed, noMeasuredLoad)
 		case faultMayBeLostToLoad(a):
 			s.results.discard(a, discardedForMissedFault, noMeasuredLoad)
 		default:
@@ -63,7 +65,7 @@ func (s *aheadSource) startPoolOnce(ctx context.Context, position int) {
 		Reuses: true, EndsAtFailure: s.options.EndsAtFailure,
 	}
 	for i := range s.plan.Sets {
-		rules.Sets = append(rules.Sets, schedule.Set{Alone: mustRunAlone(s.plan, i), Midflight: s.plan.Sets[i].Midflight()})
+		rules.Sets = append(rules.Sets, placeOf(s.plan, i))
 	}
 	if rules.Room > 0 {
 		s.pool = startPool(ctx, position, rules, s.copies, s.userOutput)

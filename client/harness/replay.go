@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"paxbank/client/input/plan"
+	"paxbank/client/support/textfmt"
 )
 
 // With kept balances, a set can only be repeated after the sets before it have run again. That is a replay. It can go
@@ -74,7 +75,7 @@ func (r *replay) replayEarlierSets(ctx context.Context, mayBeginAgain bool) (wen
 		if difference == "" || ctx.Err() != nil {
 			continue
 		}
-		note := fmt.Sprintf("set %d went wrong in the replay for set %d: %s", number, repeated, difference)
+		note := fmt.Sprintf("set %d went wrong in the replay for set %d: %s", number, repeated, textfmt.OneLine(difference))
 		r.output.notice(note)
 		r.kept.noteBadReplay(repeated, replayed, note)
 		if mayBeginAgain {

@@ -21,6 +21,7 @@ const (
 	discardedUnderLoad         discardReason = "" // reports describe the load from the other fields of record.Try
 	discardedBeforeCalibration discardReason = "while the description of the console was still being tested"
 	discardedForMissedFault    discardReason = "without its fault while other sets ran"
+	discardedForItsSpeed       discardReason = "beside other sets, although its speed is measured"
 	discardedForSlowStall      discardReason = "after a stall that the load on the machine kept from being judged"
 	discardedWithItsNodes      discardReason = "ahead of its turn, on nodes that were given up"
 	discardedAtEarlyEnd        discardReason = "ahead of its turn, in a run that ended early"

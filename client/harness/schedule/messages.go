@@ -21,6 +21,9 @@ type Rules struct {
 type Set struct {
 	// Alone: no other set may run at the same time, as when its speed is measured.
 	Alone bool
+	// MayHang: it is Alone only for its speed, which a bank that hangs in it does not have. So once the bank has hung in
+	// another set, it runs ahead too. The caller lets that execution count only if it hangs.
+	MayHang bool
 	// Midflight: it injects faults while a transfer is in progress, and on a loaded machine they miss that moment.
 	Midflight bool
 	// Unsupported: the bank cannot execute it.

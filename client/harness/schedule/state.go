@@ -29,6 +29,8 @@ type State struct {
 	loopRuns, isExclusive bool
 	// hasEnough is set by Enough.
 	hasEnough bool
+	// hasHung says that some set has ended in a stall.
+	hasHung bool
 
 	lastID, lastCopy int
 	now              time.Duration
@@ -149,7 +151,7 @@ func (s *State) noteOf(c *bankCopy, event events.Event) {
 // noteEnd takes the end of the execution on a copy.
 func (s *State) noteEnd(c *bankCopy, e Ended) {
 	ended, set := c.running, &s.sets[c.running.position]
-	ended.hasEnded, set.stalled = true, e.Stalled
+	ended.hasEnded, set.stalled, s.hasHung = true, e.Stalled, s.hasHung || e.Stalled
 	c.running, c.isStarting, c.unfit = nil, false, e.Unfit
 
 	isFirst := c.number == 0
@@ -183,14 +185,15 @@ func (s *State) startSets() {
 	}
 
 	for position := s.current; position < min(s.current+maxSetsAhead, len(s.sets)); position++ {
-		isForLoop := position == s.current && !s.rules.Reuses
+		set := s.rules.Sets[position]
+		isForLoop := position == s.current && !s.rules.Reuses || set.Alone && !(set.MayHang && s.hasHung)
 		switch {
 		case s.rules.EndsAtFailure && position > s.current && s.sets[position-1].stalled:
 			return // that set is likely to end the run
 		case !s.sets[position].isWaiting:
-		case s.rules.Sets[position].Alone && !s.loopRuns && s.busyCopies() == nil:
+		case set.Alone && !s.loopRuns && s.busyCopies() == nil:
 			return // so that it gets the machine
-		case s.rules.Sets[position].Alone || isForLoop: // it has to wait anyway, so later sets may overtake it
+		case isForLoop: // it has to wait anyway, so later sets may overtake it
 		case !s.start(position):
 			return
 		}
