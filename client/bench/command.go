@@ -77,7 +77,7 @@ type Env struct {
 	// Processes is called with the started processes, and with nil when they have ended. It
 	// may be nil.
 	Processes func(*launch.Processes)
-	// Facts gets the crash of a node. It may be nil.
+	// Facts gets each stall and crash. It may be nil.
 	Facts events.Sink
 	// Machine is where the nodes run; nil is this one.
 	Machine running.Host

@@ -2,6 +2,7 @@ package bench
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"paxbank/client/nodes/rpc"
 	"paxbank/client/nodes/running"
 	"paxbank/client/record"
+	"paxbank/client/record/events"
 	"paxbank/client/report"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -47,13 +49,13 @@ func (m *measurement) noteHang(ctx context.Context, run *Run) {
 	m.env.Progress("looking whether the bank still works")
 	before := m.bank.stalledNodes(ctx)
 	readiness.Pause(ctx, hangProbe)
-	facts := &record.Stall{Awaited: awaited, Nodes: m.bank.stalledNodes(ctx), For: record.Duration(time.Since(m.lastCommit))}
+	facts := m.stallFacts(ctx, awaited)
 	standsStill := slices.EqualFunc(before, facts.Nodes, func(a, b record.StalledNode) bool { return a.Applied == b.Applied })
 	if !standsStill || ctx.Err() != nil {
 		return
 	}
 
-	m.addOutput(ctx, facts)
+	m.nodes.AddStacks(ctx, facts)
 	run.Hang = report.HangText(m.bank.topology, facts)
 	run.Verdict, run.Advice = Unknown, ""
 	run.Problems = slices.Insert(run.Problems, 0, hangProblem)
@@ -83,13 +85,36 @@ func (b *bank) stalledNode(ctx context.Context, p *peer) record.StalledNode {
 	return running.StateOf(p.id, status, err)
 }
 
-// addOutput adds what the nodes have printed, and their stacks. To ask for these ends the nodes.
-func (m *measurement) addOutput(ctx context.Context, facts *record.Stall) {
+// stallFacts returns what the nodes say of themselves, and what they have printed.
+func (m *measurement) stallFacts(ctx context.Context, awaited string) *record.Stall {
+	facts := &record.Stall{Awaited: awaited, Nodes: m.bank.stalledNodes(ctx), For: record.Duration(time.Since(m.lastCommit))}
 	for i := range facts.Nodes {
 		if node := &facts.Nodes[i]; m.printed != nil && node.Role != record.Down {
 			printed := m.printed(node.ID)
 			node.Exception, node.Printed = printed.Exception, printed.LastLines
 		}
 	}
-	m.nodes.AddStacks(ctx, facts)
+	return facts
+}
+
+// showStall shows the facts of a bank that has committed nothing for some seconds, while the load goes on.
+func (m *measurement) showStall(ctx context.Context) {
+	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), hangProbe)
+	defer cancel()
+
+	m.stalled = m.stallFacts(limited, "a commit")
+	m.stalled.OffersStacks = m.nodes.Processes != nil && m.nodes.Processes.HasStacks()
+	m.env.Progress("")
+	m.env.Facts.Send(events.Stalled{Topology: m.bank.topology, Facts: m.stalled})
+}
+
+// explainInterrupt shows the stacks of a bank whose stall the user has ended with Ctrl-C.
+func (m *measurement) explainInterrupt(ctx context.Context) {
+	if m.stalled == nil || !errors.Is(context.Cause(ctx), context.Canceled) {
+		return
+	}
+	m.stalled.For = record.Duration(time.Since(m.lastCommit))
+	m.nodes.AddStacks(ctx, m.stalled)
+	m.env.Progress("")
+	fmt.Fprintln(m.env.Stderr, report.HangText(m.bank.topology, m.stalled))
 }

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"paxbank/client/nodes/launch"
+	"paxbank/client/nodes/stall"
+	"paxbank/client/record"
 	machineload "paxbank/client/support/load"
 	"paxbank/client/support/textfmt"
 )
@@ -24,6 +26,7 @@ type measurement struct {
 	begun         time.Time
 	others        machineload.Others
 	lastCommit    time.Time                      // as far as the progress line has seen
+	stalled       *record.Stall                  // the facts that the user has seen last, or nil
 	printed       func(id string) launch.Printed // nil for attached nodes
 
 	// What take has found.
@@ -51,6 +54,7 @@ func (m *measurement) take(ctx context.Context, title string) error {
 	if m.nodes.Processes != nil {
 		m.printed = m.nodes.Processes.Printed()
 	}
+	defer m.explainInterrupt(ctx)
 	runErr := m.run(ctx, title)
 	if ctx.Err() != nil {
 		return ctx.Err()
@@ -121,6 +125,8 @@ const progressInterval = 500 * time.Millisecond
 
 func (m *measurement) show(ctx context.Context, title string) {
 	last, lastAt := int64(0), time.Now()
+	var watch stall.Watch
+	began := m.lastCommit
 	every(ctx, progressInterval, func() {
 		n, now := m.engine.completed.Load(), time.Now()
 		phase := title
@@ -131,8 +137,13 @@ func (m *measurement) show(ctx context.Context, title string) {
 			time.Duration(m.engine.now()).Round(100*time.Millisecond), textfmt.Thousands(n),
 			textfmt.Thousands(int64(float64(n-last)/now.Sub(lastAt).Seconds())), m.engine.active.Load()))
 		if n > last {
-			m.lastCommit = now
+			m.lastCommit, m.stalled = now, nil
 		}
 		last, lastAt = n, now
+
+		isOwed := m.engine.active.Load() > 0 && len(m.bank.working()) == len(m.bank.clusters)
+		if watch.Step(stall.Observation{Now: now.Sub(began), ProgressAt: m.lastCommit.Sub(began), IsOwed: isOwed}).IsDue {
+			m.showStall(ctx)
+		}
 	})
 }

@@ -61,19 +61,12 @@ func serve(ctx context.Context, p *point) (exitCode int, err error) {
 	if err := s.printAccess(ctx); err != nil {
 		return exitInternal, err
 	}
-	told := map[string]bool{}
-	for len(told) < len(s.bank.nodes) {
+	for len(s.nodes.Ended()) < len(s.bank.nodes) {
 		if !readiness.Pause(ctx, endedInterval) {
 			if code, err := whyEnded(ctx); err != nil {
 				return code, err
 			}
 			return exitPass, nil // Ctrl-C is the way to end it
-		}
-		for id, reason := range s.nodes.Processes.Ended() {
-			if !told[id] {
-				told[id] = true
-				fmt.Fprintf(p.env.Stderr, "node %s has ended: %s\n", id, reason)
-			}
 		}
 	}
 	return exitNodes, errors.New("all nodes have ended")

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"paxbank/internal/testenv"
 )
@@ -121,5 +123,45 @@ func TestBrowserNeedsADisplay(t *testing.T) {
 	}
 	if name, _ := browser(display, missing); name == "xdg-open" {
 		t.Error("a program is used that is not installed")
+	}
+}
+
+func TestViewOpensAClassThatIsNewerThanTheRuns(t *testing.T) {
+	results := t.TempDir()
+	class, run := filepath.Join(results, "class", "lab"), filepath.Join(results, "a", "20260101T000000Z")
+	testenv.WriteFiles(t, class, map[string]string{"class.html": "the class"})
+	testenv.WriteFiles(t, run, map[string]string{"history.jsonl": ""})
+
+	for want, classAge := range map[string]time.Duration{class: -time.Hour, run: time.Hour} {
+		if err := os.Chtimes(filepath.Join(class, "class.html"), time.Time{}, time.Now().Add(-classAge)); err != nil {
+			t.Fatal(err)
+		}
+		if dir, err := newestRun(results); err != nil || dir != want {
+			t.Errorf("got %s, %v, want %s", dir, err, want)
+		}
+	}
+	if page, _, err := reportOf(class); err != nil || string(page) != "the class" {
+		t.Errorf("%q, %v", page, err)
+	}
+}
+
+func TestViewServesLogsAsText(t *testing.T) {
+	const text, page = "text/plain; charset=utf-8", "text/html; charset=utf-8"
+	dir := t.TempDir()
+	want := map[string]string{
+		"nodes/n1.log": text, "merged.log": text, "submissions/ada/staff.html": page, "submissions/ada/A/1/nodes/n1.log": text,
+		"project-logs/set-1/report.html": text, "secret": "", "history.jsonl": "",
+	}
+	for name := range want {
+		testenv.WriteFiles(t, dir, map[string]string{name: "<html><script>"})
+	}
+	want["nodes/"] = page
+
+	for name, contentType := range want {
+		reply := httptest.NewRecorder()
+		serveLinked(reply, httptest.NewRequest(http.MethodGet, "/", nil), dir, name)
+		if isServed := reply.Code == http.StatusOK; isServed != (contentType != "") || isServed && reply.Header().Get("Content-Type") != contentType {
+			t.Errorf("%s: status %d, %s", name, reply.Code, reply.Header().Get("Content-Type"))
+		}
 	}
 }

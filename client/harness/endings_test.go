@@ -85,7 +85,7 @@ var cells = map[string]map[string]cell{
 		crash:       {result.ExitFail, []string{"n1 has crashed", nilMap, atLine7}, noLog},
 		failedStart: {result.ExitNodes, []string{"n1 ended right after its start"}, noFiles},
 		fullDisk:    {result.ExitInternal, []string{"is full"}, noFiles},
-		ctrlC:       {result.ExitInterrupted, nil, noFiles},
+		ctrlC:       {result.ExitInterrupted, []string{"paxbank has waited", "for a commit", runningtest.Frame}, noFiles},
 		suspension:  {result.ExitPass, nil, noLog},
 	},
 }
@@ -188,7 +188,7 @@ func nodesWith(ending string, isHit func(*pb.TransactionRequest) bool) *runningt
 				resumes = time.Now().Add(3 * time.Second)
 				host.DiskIsFull.Store(ending == fullDisk)
 				if ending == crash {
-					go nodes.Crash(id, nilMap, "  at "+atLine7+" Submit")
+					time.AfterFunc(time.Millisecond, func() { nodes.Crash(id, nilMap, "  at "+atLine7+" Submit") })
 				}
 			})
 			if ending == suspension {
@@ -199,7 +199,6 @@ func nodesWith(ending string, isHit func(*pb.TransactionRequest) bool) *runningt
 		nodes.OnTransfer = func(q *pb.TransactionRequest) func() {
 			pause := 10 * time.Millisecond
 			if isHit(q) {
-				once.Do(func() {})
 				pause = max(pause, time.Until(resumes))
 			}
 			time.Sleep(pause)
@@ -233,7 +232,7 @@ func runOnNodes(ctx context.Context, t *testing.T, ending, dir string, screen *s
 		t.Fatal(err)
 	}
 
-	nodes := nodesWith(ending, func(q *pb.TransactionRequest) bool { return q.GetTransfer().GetAmount() == 2 })
+	nodes := nodesWith(ending, movesTwo)
 	return runAndShow(ctx, t, p, Options{Dir: dir, Host: memoryHost{slowedBy(1), nodes}, TraceLimit: record.TraceLimit}, screen)
 }
 

@@ -31,7 +31,7 @@ const (
 )
 
 // PrintStall prints the facts of a stall that is going on. failsIn is how much longer it may last before the set fails,
-// or 0 if it does not fail the set.
+// or 0 if it does not fail the set. A benchmark has the set 0.
 func PrintStall(w io.Writer, set int, t *topology.Topology, facts *record.Stall, failsIn time.Duration) error {
 	outlook := "paxbank goes on waiting."
 	switch {
@@ -45,7 +45,7 @@ func PrintStall(w io.Writer, set int, t *topology.Topology, facts *record.Stall,
 
 	p := &printer{w: w}
 	below := fitFact("", outlook, p.stallWidth())
-	p.stall(fmt.Sprintf("Set %d: ", set), t, facts, stallLines-len(below))
+	p.stall(textfmt.If(set > 0, "Set %d: ", set), t, facts, stallLines-len(below))
 	p.printLines(below)
 	return p.err
 }

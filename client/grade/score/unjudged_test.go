@@ -2,6 +2,7 @@ package score
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"paxbank/client/judge/gap"
@@ -192,6 +193,19 @@ func TestSyntaxErrorFailsAConsoleThatNeverWorked(t *testing.T) {
 		rules := Rules{Points: 8, Passes: PassesAll, Sets: []Weight{{Number: 1, Max: 1}, {Number: 2, Max: 1}}}
 		if rules.Apply(&r); Text(r.Score) != want {
 			t.Errorf("if it has worked is %t, the score is %q, want %q", worked, Text(r.Score), want)
+		}
+	}
+}
+
+func TestAnUndecidedSetOfAConsoleKeepsItsException(t *testing.T) {
+	const exception = "KeyError: 3"
+	for name, set := range map[string]record.Set{
+		"it has crashed":      {Console: &record.Console{}, Crashes: []record.Crash{{Exception: []string{exception, "  at bank.py:7"}}}},
+		"it has gone on":      {Console: &record.Console{End: "bank> ", Exception: exception}},
+		"it is the last line": {Console: &record.Console{End: exception, Exception: exception}},
+	} {
+		if output := SetRunOf(&set, &result.SetVerdict{Verdict: result.Unknown}).Output; strings.Count(output, exception) != 1 {
+			t.Errorf("%s: %q", name, output)
 		}
 	}
 }

@@ -29,7 +29,7 @@ func (r *Runner) closeWithReset(ctx context.Context, set *record.Set) {
 		return // such nodes are replaced
 	}
 
-	r.options.OwesReset = false
+	r.control.owesReset = false
 	killedNodes := len(r.nodes.where(func(id string) bool { return r.nodes.killed[id] })) > 0
 	reset := r.newUnrecordedRun(set)
 	stopWatching := reset.stalls.start(ctx)

@@ -26,7 +26,7 @@ type nodeControl struct {
 	fingerprint uint64
 	// epochIsUnused says that the nodes have been reset, and have neither been connected since nor need a new topology.
 	epochIsUnused bool
-	// owesReset is Options.OwesReset, until the nodes have got that reset.
+	// owesReset says that the last set has ended without its reset. Configure alone may not clear a new process's files.
 	owesReset bool
 }
 

@@ -131,7 +131,7 @@ func (r *Runner) RunSet(ctx context.Context, set testset.Set) (record.Set, error
 	result, err := r.repeatAfterLatePort(ctx, runOnce)
 
 	// 5. Reset the bank for the next set, and see that this one has left nothing behind.
-	r.options.OwesReset = r.options.EndsWithReset
+	r.control.owesReset = r.options.EndsWithReset
 	if err == nil && r.options.EndsWithReset {
 		r.closeWithReset(ctx, &result)
 	}
@@ -182,7 +182,7 @@ func (r *Runner) endSet(run *setRun, set testset.Set, startErr error) error {
 func (r *Runner) Backlogged() bool { return r.traits.mayHaveBacklog }
 
 // OwesReset reports whether the last set has ended without its reset, as after a crash or a hang.
-func (r *Runner) OwesReset() bool { return r.options.OwesReset }
+func (r *Runner) OwesReset() bool { return r.control.owesReset }
 
 // OmitLogs leaves old log entries out of the next records. known maps each node to the last index to leave out. With
 // nil, the records have the whole logs again.
