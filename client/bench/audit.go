@@ -13,7 +13,8 @@ import (
 // audit contains the checks of the nodes' state after a run. A check is nil when it could
 // not be determined.
 type audit struct {
-	cutOff []string // nodes that the load could not reach
+	cutOff   []string // nodes that the load could not reach
+	ownPause string   // says for how long paxbank has not run, or is ""
 	// Why no check could be made.
 	hasAbsentNodes, neverIdle bool
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	mathrand "math/rand/v2"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -86,6 +87,7 @@ type engine struct {
 	reads     *readCheck
 	series    *sampler
 	outages   *outages
+	pauses    ownPauses
 
 	base            time.Time // of the clock
 	warmEnd, finish int64     // the measured window; finish is far away with transactions
@@ -204,6 +206,7 @@ func (e *engine) run(ctx context.Context, h hooks) error {
 	if e.load.transactions == 0 {
 		e.finish = e.warmEnd + int64(e.load.duration)
 	}
+	e.getReady(ctx, &wg)
 	if e.warmEnd == 0 {
 		h.begin()
 	}
@@ -213,9 +216,6 @@ func (e *engine) run(ctx context.Context, h hooks) error {
 	}
 	for _, w := range e.senders {
 		wg.Go(func() { w.run(ctx, &wg) })
-	}
-	for _, c := range e.callers {
-		wg.Go(func() { c.run(ctx) })
 	}
 	wg.Go(func() { every(ctx, resolveInterval, func() { e.resolver.round(ctx) }) })
 	wg.Go(func() { e.tick(ctx) })
@@ -238,13 +238,27 @@ func (e *engine) run(ctx context.Context, h hooks) error {
 	return err
 }
 
-// begin starts the operations of a closed loop, or the schedule of an open loop.
-func (e *engine) begin(ctx context.Context, wg *sync.WaitGroup) {
+// getReady starts the callers, of which there may be thousands, and frees the slots of an open loop. The clock starts
+// afterwards, since that time is not the bank's.
+func (e *engine) getReady(ctx context.Context, wg *sync.WaitGroup) {
+	var starting sync.WaitGroup
+	for _, c := range e.callers {
+		starting.Add(1)
+		wg.Go(func() { c.run(ctx, starting.Done) })
+	}
 	if e.load.rate > 0 {
 		e.free = make(chan struct{}, e.load.slots())
 		for range e.load.slots() {
 			e.free <- struct{}{}
 		}
+	}
+	starting.Wait()
+	runtime.GC() // a collection that their stacks have begun would run into the first operations
+}
+
+// begin starts the operations of a closed loop, or the schedule of an open loop.
+func (e *engine) begin(ctx context.Context, wg *sync.WaitGroup) {
+	if e.load.rate > 0 {
 		e.active.Store(1)
 		wg.Go(func() { e.schedule(ctx) })
 		return
@@ -300,10 +314,13 @@ func (e *engine) drain(ctx context.Context) error {
 	}
 }
 
-// tick makes all workers check their timeouts.
+// tick makes all workers check their timeouts, and shows that paxbank itself runs.
 func (e *engine) tick(ctx context.Context) {
 	s := e.staging()
+	e.pauses.note(time.Now())
+	defer func() { e.pauses.note(time.Now()) }() // a pause may have outlasted the load
 	every(ctx, tickInterval, func() {
+		e.pauses.note(time.Now())
 		for _, w := range e.senders {
 			if freed, now := w.checkTimeouts(); len(freed) > 0 {
 				e.refill(freed, now, s)

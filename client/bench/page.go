@@ -35,9 +35,10 @@ func IsLinked(name string) bool {
 var pageSource string
 
 var pageTemplate = template.Must(template.New("page").Funcs(template.FuncMap{
-	"linked": func(text string) template.HTML { return report.LinkLogs("./", text) },
-	"right":  func(header string) bool { return strings.HasPrefix(header, ">") },
-	"title":  func(header string) string { return strings.TrimPrefix(header, ">") },
+	"inWords": inWords,
+	"linked":  func(text string) template.HTML { return report.LinkLogs("./", text) },
+	"right":   func(header string) bool { return strings.HasPrefix(header, ">") },
+	"title":   func(header string) string { return strings.TrimPrefix(header, ">") },
 }).Parse(pageSource))
 
 // page is the data of page.html.tmpl, for a benchmark or for a sweep.
@@ -98,7 +99,7 @@ func (s *sweep) page(w io.Writer) error {
 // page writes one page without external resources. before is a benchmark to compare with,
 // or nil.
 func (r *Result) page(w io.Writer, before *Result) error {
-	figures, cautions := r.figures(), strings.TrimPrefix(r.cautionedVerdict(), r.verdict())
+	figures, cautions := r.figures(), r.cautionsInBrackets()
 	p := page{
 		Headline: textfmt.Capitalized(figures[0]),
 		Subline:  cmp.Or(textfmt.Capitalized(strings.Join(figures[1:], ", ")), r.Advice),

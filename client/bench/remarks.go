@@ -285,7 +285,11 @@ func inWords(text string) string {
 
 // cautionedVerdict returns the verdict, with what a reader of the figures has to know.
 func (r *Result) cautionedVerdict() string {
-	return inWords(r.verdict()) + enclosed(" (", strings.Join(beside(r.verdict(), r.cautions()), ", "), ")")
+	return inWords(r.verdict()) + r.cautionsInBrackets()
+}
+
+func (r *Result) cautionsInBrackets() string {
+	return textfmt.InBrackets(strings.Join(beside(r.verdict(), r.cautions()), ", "))
 }
 
 // closing returns the verdict and the figures to report.

@@ -157,7 +157,7 @@ type Run struct {
 	record *recorder
 	series []Sample
 	begun  time.Time
-	// cutOff: the network has kept a part of the load from the bank.
+	// cutOff: the network, or a pause of paxbank, has kept a part of the load from the bank.
 	cutOff bool
 	// oneAtATime: no operation met another one.
 	oneAtATime       bool

@@ -24,8 +24,9 @@ type caller struct {
 	watchdog  watchdog
 }
 
-func (c *caller) run(ctx context.Context) {
+func (c *caller) run(ctx context.Context, isReady func()) {
 	staging := c.engine.staging()
+	isReady()
 	for {
 		select {
 		case <-ctx.Done():

@@ -67,6 +67,7 @@ func (m *measurement) result(a *audit) *Run {
 	if m.env.Attach {
 		a.cutOff = e.bank.cutOff()
 	}
+	a.ownPause = e.pauses.problem()
 	r.setVerdict(a, e.load.mix.Uniform())
 	if r.Verdict == Pass {
 		r.setRates(e)
@@ -138,6 +139,9 @@ func (r *Run) setVerdict(a *audit, uniform bool) {
 		r.Behind, r.LatencyGrows, r.LostLeaders = false, false, nil
 		r.Problems = append(r.Problems, cutOffProblem(a.cutOff))
 		r.Advice = "Check the network, and measure again."
+	case a.ownPause != "":
+		r.makeVoid(a.ownPause, "Measure again.")
+		r.cutOff, r.Behind, r.LatencyGrows, r.LostLeaders = true, false, false, nil
 	case !a.passed():
 		r.Verdict = Unknown
 	case all == 0:
