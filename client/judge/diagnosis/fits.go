@@ -179,7 +179,7 @@ func mayNeedNoMistake(e *evidence, known *theory, diff discrepancy) bool {
 	if len(diff.off) == 0 {
 		return true
 	}
-	_, found, gaveUp := lists.ChooseAny(changesOf(flipTerms(e, known, diff)), maps.Clone(diff.off), maxSearchSteps)
+	_, found, gaveUp := anySubset(changesOf(flipTerms(e, known, diff)), maps.Clone(diff.off), maxSearchSteps)
 	return found || gaveUp
 }
 

@@ -1,7 +1,5 @@
 package diagnosis
 
-import "paxbank/client/support/lists"
-
 // This file settles the transfers that got no answer. They count as failed at first. Say such a transfer sends 3 from
 // item 1 to item 2, and these items end off by -3 and +3. Then the transfer has taken effect, and its outcome is
 // flipped: from now on it counts as committed. That is a mistake only if the transfer never had a majority.
@@ -21,7 +19,7 @@ func findUnansweredCommits(e *evidence, known *theory) (found []explanation) {
 
 	// Choose the flips that add up to the errors of their items. Errors in other items are left to later rules.
 	for _, group := range connectedGroups(flips, diff.off) {
-		chosen, _ := lists.Choose(changesOf(group), errorsOfItems(group, diff.off), maxSearchSteps)
+		chosen, _, _ := anySubset(changesOf(group), errorsOfItems(group, diff.off), maxSearchSteps)
 		for k, isChosen := range chosen {
 			if isChosen {
 				found = append(found, explainUnansweredCommit(e, group[k].transfer))

@@ -82,7 +82,7 @@ func subsetOf(terms []term, chosen []bool) (s subset) {
 // whether these are all.
 func subsetsAddingUpTo(terms []term, off amountByItem) (subsets []subset, complete bool) {
 	terms = slices.Concat(connectedGroups(terms, off)...) // the terms that matter, in a good order for the search
-	choices, complete := lists.ChooseAll(changesOf(terms), maps.Clone(off), maxSearchSteps, maxSubsets)
+	choices, complete := allSubsets(changesOf(terms), maps.Clone(off), maxSearchSteps, maxSubsets)
 	for _, chosen := range choices {
 		subsets = append(subsets, subsetOf(terms, chosen))
 	}
@@ -175,7 +175,7 @@ func simplestSubset(terms []term, errors amountByItem, steps int) (simplest []te
 		return terms
 	}
 
-	choices, _ := lists.ChooseAll(changesOf(terms), errors, steps, maxSubsets)
+	choices, _ := allSubsets(changesOf(terms), errors, steps, maxSubsets)
 	for _, choice := range choices {
 		var chosen []term
 		for k, t := range terms {

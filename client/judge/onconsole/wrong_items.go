@@ -8,7 +8,6 @@ import (
 	"paxbank/client/judge/result"
 	"paxbank/client/judge/witness"
 	"paxbank/client/support/lists"
-	"paxbank/client/support/textfmt"
 )
 
 // This file finds single items whose balance is wrong in the output of a student's program. If no correct execution
@@ -95,7 +94,7 @@ func wrongItem(ev *Evidence, item int64, wrong []finding.WrongBalance) finding.F
 	f.Quote = finding.QuotedLine(ev.Printed[item][firstNode])
 
 	// The detail says what each node should have applied, and then which lines touch the item.
-	f.Detail = finding.Say("%s", textfmt.Touched(lines))
+	f.Detail = finding.Say("%s", finding.Touched(lines))
 	if reasons := slices.Compact(lists.Map(f.Nodes, ev.Oracle.WhyBalance)); len(reasons) > 0 {
 		f.Detail = finding.Say("\n%s%s", strings.Join(reasons, "; "), f.Detail)
 	}

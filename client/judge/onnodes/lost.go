@@ -8,7 +8,6 @@ import (
 	"paxbank/client/judge/replicas"
 	"paxbank/client/record"
 	"paxbank/client/support/lists"
-	"paxbank/client/support/textfmt"
 )
 
 // This file reports the committed transfers that a cluster has lost; package replicas finds them. For example, an item
@@ -54,6 +53,6 @@ func lostCommit(ev *Evidence, loss *replicas.Loss) finding.Finding {
 	f.Items = []int64{item}
 	f.Lines = lists.First(lines, finding.MaxListed)
 	f.Add(": item %s is %s, and the committed transfers give %d%s",
-		ev.Set.Topology.ItemName(item), strings.Join(balances, ", "), want, textfmt.Touched(lines))
+		ev.Set.Topology.ItemName(item), strings.Join(balances, ", "), want, finding.Touched(lines))
 	return f.Want("%d", want).Got("%d", ev.Index.Balance(loss.Nodes[0], item)).OnItem(item)
 }

@@ -90,7 +90,7 @@ func wrongItem(ev *Evidence, item int64) finding.Finding {
 	}
 
 	lines := linesOfTransfers(ev, []int64{item})
-	f.Add(": balances must match the committed transfers%s", textfmt.Touched(lines))
+	f.Add(": balances must match the committed transfers%s", finding.Touched(lines))
 	f.Lines = lists.First(lines, finding.MaxListed)
 	return f
 }

@@ -10,7 +10,6 @@ import (
 	"paxbank/client/judge/oracle"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/support/textfmt"
 )
 
 // This file compares the final balance of each item (each account) on each node with a prediction. The oracle predicts,
@@ -114,7 +113,7 @@ func unpredictedItem(
 	lines := predicted.Lines(item)
 	f := finding.UnpredictedBalances(item, wrong, lines)
 	f.Difference = finding.Say("%s: want %s, got %d", wrong[0].Node, wrong[0].Allowed, wrong[0].Got)
-	f.Explain("item %d on %s%s", item, strings.Join(details, "; "), textfmt.Touched(lines))
+	f.Explain("item %d on %s%s", item, strings.Join(details, "; "), finding.Touched(lines))
 
 	switch allExcused := !slices.Contains(excuses, nil); {
 	case ev.failedUnexpectedly(cluster):

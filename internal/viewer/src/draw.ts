@@ -3,7 +3,7 @@
 import type {Command, Event as TraceEvent} from './types.gen';
 import type {Finding, Missing} from './findings';
 import type {Layout} from './layout';
-import {drawHold} from './holds';
+import {type Hold, holdText} from './holds';
 import {arrival, groupOf, isFailure, isFault, isReturn, type Model, type Story} from './model';
 import type {Network} from './network';
 import type {Scale} from './scale';
@@ -448,4 +448,13 @@ export function hand(l: Layout, story: Story, scale: Scale, top: number, t: numb
     s += `<circle cx="${x1 + (x2 - x1) * part}" cy="${y}" r="${groupOf(e) === '2pc' ? 6 : 4.5}" fill="${colourOf(e)}" stroke="var(--bg)" stroke-width="2"/>`;
   }
   return s;
+}
+
+/** A band over the nodes of a hold, from y0 to y1. */
+function drawHold(l: Layout, h: Hold, y0: number, y1: number, labelled: boolean): string {
+  const xs = [...h.from, ...h.to].map(n => l.x.get(n) ?? 0), margin = h.to.size ? 0 : 14;
+  const left = Math.min(...xs) - margin, right = Math.max(...xs) + margin;
+  const band = `<rect class="hold" x="${left}" y="${y0}" width="${right - left}" height="${Math.max(0, y1 - y0)}" fill="var(--cut)" opacity="${margin ? 0.3 : 0.12}"/>`;
+  if (!labelled || l.small) return band;
+  return `${band}<text x="${(left + right) / 2}" y="${y0 + 12}" text-anchor="middle" font-size="11" font-weight="600" style="fill:var(--cut)">${esc(holdText(h))}</text>`;
 }

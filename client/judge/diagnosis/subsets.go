@@ -1,31 +1,24 @@
-package lists
+package diagnosis
 
 import "slices"
 
-// Choose looks for a subset of effects that adds up to target. An effect maps items to changes of their balances, and
-// so does target. chosen[i] says whether effects[i] is in the subset. The search gives up after maxSteps steps. It
-// modifies target.
-func Choose(effects []map[int64]int64, target map[int64]int64, maxSteps int) (chosen []bool, ok bool) {
-	chosen, ok, _ = ChooseAny(effects, target, maxSteps)
-	return chosen, ok
-}
-
-// ChooseAny looks for a subset of effects that adds up to target for every item. If it finds none, gaveUp says whether
-// the reason is the limit of maxSteps. It modifies target.
-func ChooseAny(effects []map[int64]int64, target map[int64]int64, maxSteps int) (chosen []bool, ok, gaveUp bool) {
-	choices, complete := ChooseAll(effects, target, maxSteps, 1)
+// anySubset looks for a subset of effects that adds up to target for every item. An effect maps items to changes of
+// their balances, and so does target. chosen[i] says whether effects[i] is in the subset. If it finds none, gaveUp says
+// whether the reason is the limit of maxSteps. It modifies target.
+func anySubset(effects []map[int64]int64, target map[int64]int64, maxSteps int) (chosen []bool, ok, gaveUp bool) {
+	choices, complete := allSubsets(effects, target, maxSteps, 1)
 	if len(choices) == 0 {
 		return nil, false, !complete
 	}
 	return choices[0], true, false
 }
 
-// ChooseAll returns up to limit subsets of effects that add up to target for every item. complete is false if the
+// allSubsets returns up to limit subsets of effects that add up to target for every item. complete is false if the
 // search has stopped at limit or at maxSteps, so that there may be more. It modifies target.
-func ChooseAll(
+func allSubsets(
 	effects []map[int64]int64, target map[int64]int64, maxSteps, limit int,
 ) (choices [][]bool, complete bool) {
-	lastEffect := LastEffects(effects)
+	lastEffect := lastEffects(effects)
 	for item, change := range target {
 		if _, touched := lastEffect[item]; !touched && change != 0 {
 			return nil, true
@@ -71,8 +64,8 @@ func ChooseAll(
 	return choices, !stopped
 }
 
-// LastEffects returns, for each item, the position of the last effect that changes the item.
-func LastEffects(effects []map[int64]int64) map[int64]int {
+// lastEffects returns, for each item, the position of the last effect that changes the item.
+func lastEffects(effects []map[int64]int64) map[int64]int {
 	last := map[int64]int{}
 	for i := range effects {
 		for item := range effects[i] {
