@@ -3,6 +3,7 @@ package harness
 import (
 	"context"
 	"errors"
+	"path/filepath"
 	"time"
 
 	"paxbank/client/input/plan"
@@ -52,10 +53,16 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 	}
 	if nodesErr, ok := errors.AsType[*NodesError](err); ok {
 		res.Run.NodesFailed = nodesErr.Error()
+		if ended, ok := errors.AsType[*launch.EndedError](err); ok {
+			res.Run.NodesFailed += LogOfFailedStart + filepath.Base(ended.Log())
+		}
 		parts.mergedLog.addEnd(nodesErr)
 	}
 	return res, err
 }
+
+// LogOfFailedStart stands between the reason why a node has not started and the name of its log, in Run.NodesFailed.
+const LogOfFailedStart = "\n  its log: nodes/"
 
 // NotStarted returns the result of a plan of which no set was run. It copies the plan's files to o.Dir.
 func NotStarted(p *plan.Plan, o Options) (*Result, error) {

@@ -71,7 +71,7 @@ func TestOracleMessages(t *testing.T) {
 			undo(s, &s.Calls[1])
 		}, []string{
 			"unknown outcome line:2: line 2 (1, 11, 4): unknown, because it reached its deadline; its outcome and everything that depends on it are not checked (no answer from n4 in time)" +
-				"; if the machine was busy, try again with a longer --deadline, otherwise see nodes/ID.log of the nodes that were asked"}, ""},
+				"; if the machine was busy, try again with a longer --deadline, otherwise see nodes/*.log of the nodes that were asked"}, ""},
 		{"unavailable, but its nodes are dead", func(s *record.Set) {
 			s.Calls[0].Outcome = outcome.Unavailable
 			judgetest.Node(s, "n1").Reachable, judgetest.Node(s, "n2").Reachable = false, false

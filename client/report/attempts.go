@@ -36,7 +36,9 @@ func (r *Recorder) WriteAttempt(run *record.Run, number int, set *record.Set, v 
 		if err := r.newAttempts(name); err != nil {
 			return cannotWrite(name, err)
 		}
-		r.attempts = append(r.attempts, &earlier{Recorder: NewRecorder(filepath.Join(r.dir, filepath.FromSlash(name)))})
+		recorder := NewRecorder(filepath.Join(r.dir, filepath.FromSlash(name)))
+		recorder.toRun = "../../"
+		r.attempts = append(r.attempts, &earlier{Recorder: recorder})
 	}
 	t := r.attempts[number-1]
 	sets := append(t.run.Sets, *set)

@@ -54,6 +54,8 @@ type Grade struct {
 	ClassPage string
 	// PageDir is the directory of a page for staff, which links to the logs below it.
 	PageDir string
+	// ToRun leads from the page of an attempt to the run directory, which has the logs.
+	ToRun string
 }
 
 // Visibility specifies when students can see a section, as defined by Gradescope.

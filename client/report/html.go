@@ -156,7 +156,7 @@ func htmlPageOf(g *Grade) *htmlPage {
 // pathToLogs returns the path from the page to a run directory, or "" if its reader cannot go there, as a student cannot.
 func (g *Grade) pathToLogs(dir string) string {
 	if g.Submission == "" {
-		return "./"
+		return "./" + g.ToRun
 	}
 	relative, err := filepath.Rel(g.PageDir, dir)
 	if g.PageDir == "" || err != nil || !filepath.IsLocal(relative) {

@@ -25,9 +25,10 @@ import (
 // the side files. The history is appended to. The other files are replaced atomically, so that
 // they are complete if the process is killed.
 type Recorder struct {
-	dir  string
-	size int64 // size of the history without the remains of a failed write
-	sets int   // number of sets in the history
+	dir   string
+	toRun string // see Grade.ToRun
+	size  int64  // size of the history without the remains of a failed write
+	sets  int    // number of sets in the history
 	// traces is the same of the traces, and tracedSets the number of sets whose trace is there.
 	traces     int64
 	tracedSets int
@@ -70,11 +71,17 @@ func (r *Recorder) Write(run *record.Run, verdicts []result.SetVerdict) error {
 		return nil
 	}
 	r.scored = len(run.Sets)
-	list := files(r.dir, run, verdicts, FromRun(run, verdicts, r.planned...))
+	list := files(r.dir, run, verdicts, r.grade(run, verdicts))
 	if !r.pagesDue(run, verdicts) {
 		list = slices.DeleteFunc(list, func(f file) bool { return slices.Contains(pages, f.name) })
 	}
 	return r.replace(run, list)
+}
+
+func (r *Recorder) grade(run *record.Run, verdicts []result.SetVerdict) *Grade {
+	g := FromRun(run, verdicts, r.planned...)
+	g.ToRun = r.toRun
+	return g
 }
 
 // complete reports whether all planned sets have ended.
@@ -169,7 +176,7 @@ func (r *Recorder) Finish(run *record.Run, verdicts []result.SetVerdict) error {
 		}
 		return err
 	}
-	return r.replace(run, files(r.dir, run, verdicts, FromRun(run, verdicts, r.planned...)), records)
+	return r.replace(run, files(r.dir, run, verdicts, r.grade(run, verdicts)), records)
 }
 
 // history appends to history.jsonl. It first removes an incomplete line that a failed attempt

@@ -103,14 +103,14 @@ func (c *Class) overridesFile() string {
 	return "`" + disk.Shown(c.Suite.OverridesPath) + "`"
 }
 
-// undecidedOutput returns the end of what a console has printed in its sets without a verdict: in the first for each
-// reason.
+// undecidedOutput returns the end of what a console has printed in its sets without a verdict or with a crash: in the
+// first for each reason.
 func undecidedOutput(r *score.SectionResult) string {
 	var lines []string
 	shown := map[score.Reason]bool{}
 	for _, set := range r.Sets {
 		ran := r.Runs[set.Run].Set(set.Set)
-		if set.Verdict != result.Unknown || ran == nil || ran.Output == "" || shown[set.Reason] {
+		if set.Verdict == result.Pass || ran == nil || ran.Output == "" || shown[set.Reason] {
 			continue
 		}
 

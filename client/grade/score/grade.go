@@ -287,7 +287,7 @@ type SetRun struct {
 	Unanswered string `json:"unanswered,omitempty"`
 	// DescriptionWorks: this set or a calibration has shown that the description fits the console.
 	DescriptionWorks bool `json:"worked,omitempty"`
-	// Output is the end of what a console has printed in a set without a verdict.
+	// Output is the end of what a console has printed in a set without a verdict, or in one that failed with a crash.
 	Output string `json:"output,omitempty"`
 	// Killed: a process was ended by a signal that may have come from outside.
 	Killed bool `json:"killed,omitempty"`

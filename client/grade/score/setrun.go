@@ -39,7 +39,8 @@ func (r *SetRun) addConsole(c *record.Console, crashes []record.Crash) {
 	if c.Unanswered != "" {
 		r.Unanswered = textfmt.Remarks(textfmt.OneLine(c.Unanswered), textfmt.OneLine(c.Exception), textfmt.OneLine(c.Replies))
 	}
-	if r.Verdict == result.Unknown {
+	hasCrashed := crashes != nil || c.Exception != ""
+	if r.Verdict == result.Unknown || r.Verdict == result.Fail && hasCrashed {
 		r.Output = endOfOutput(c, crashes)
 	}
 }

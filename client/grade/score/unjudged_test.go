@@ -197,15 +197,17 @@ func TestSyntaxErrorFailsAConsoleThatNeverWorked(t *testing.T) {
 	}
 }
 
-func TestAnUndecidedSetOfAConsoleKeepsItsException(t *testing.T) {
+func TestASetOfAConsoleKeepsItsExceptionUnlessItPasses(t *testing.T) {
 	const exception = "KeyError: 3"
 	for name, set := range map[string]record.Set{
 		"it has crashed":      {Console: &record.Console{}, Crashes: []record.Crash{{Exception: []string{exception, "  at bank.py:7"}}}},
 		"it has gone on":      {Console: &record.Console{End: "bank> ", Exception: exception}},
 		"it is the last line": {Console: &record.Console{End: exception, Exception: exception}},
 	} {
-		if output := SetRunOf(&set, &result.SetVerdict{Verdict: result.Unknown}).Output; strings.Count(output, exception) != 1 {
-			t.Errorf("%s: %q", name, output)
+		for verdict, want := range map[result.Verdict]int{result.Unknown: 1, result.Fail: 1, result.Pass: 0} {
+			if output := SetRunOf(&set, &result.SetVerdict{Verdict: verdict}).Output; strings.Count(output, exception) != want {
+				t.Errorf("%s, %s: %q", name, verdict, output)
+			}
 		}
 	}
 }

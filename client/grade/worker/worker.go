@@ -13,6 +13,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -267,7 +268,8 @@ func (w *worker) selected() *plan.Plan {
 func (w *worker) runSets(ctx context.Context, e *End) error {
 	seen := w.selected()
 	res, err := harness.Run(ctx, seen, w.options())
-	e.Measured, e.Nodes = score.MeasureRun(res.Run.Sets), res.Run.NodesFailed
+	e.Measured = score.MeasureRun(res.Run.Sets)
+	e.Nodes, _, _ = strings.Cut(res.Run.NodesFailed, harness.LogOfFailedStart) // a grade has its own links
 	e.Setting = settingOf(&res.Run)
 	w.sendAhead(res.Run.Ahead)
 	e.Reference = w.reference == reference.Found || reference.NamedBy(w.Command)

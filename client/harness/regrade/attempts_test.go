@@ -24,10 +24,15 @@ func TestEarlierAttempts(t *testing.T) {
 	tried := run.Sets[0]
 	tried.Calls = append([]record.Call{}, tried.Calls...)
 	tried.Calls[0].Outcome = outcome.Aborted
+	tried.Crashes = []record.Crash{{Node: "n1", Reason: "exit status 2"}}
 	first := judge.Judge(&tried, nil)
 	recorder := report.NewRecorder(dir)
 	if err := recorder.WriteAttempt(run, 1, &tried, &first); err != nil {
 		t.Fatal(err)
+	}
+	page, err := os.ReadFile(filepath.Join(dir, report.AttemptsDir, "1", report.HTMLFile))
+	if link := `href="./../../nodes/n1.log"`; err != nil || !strings.Contains(string(page), link) {
+		t.Errorf("the page of the attempt lacks %s: %v", link, err)
 	}
 	run.Sets[0].Earlier = []record.Attempt{judge.AttemptOf(&tried, &first, 3.14)}
 	var verdicts []result.SetVerdict

@@ -153,7 +153,7 @@ func asTimeout(f finding.Finding, ev *Evidence, command int) finding.Finding {
 	default:
 		reason = "it reached its deadline"
 		advice = "; if the machine was busy, try again with a longer --deadline, " +
-			"otherwise see nodes/ID.log of the nodes that were asked"
+			"otherwise see nodes/*.log of the nodes that were asked"
 	}
 	f.MakeUnknown("line %d %s: %s, because %s; its outcome and everything that depends on it are not checked%s%s",
 		call.Command.Line, call.Command.InWords(), f.Seen, reason, textfmt.InBrackets(call.Message), advice)
