@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -113,7 +114,26 @@ func enter(text string) error {
 	if err == nil {
 		err = syscall.Exec(path, e.Args, os.Environ())
 	}
+	if target := linkTarget(e.Args[0]); target != e.Args[0] && errors.Is(err, fs.ErrNotExist) {
+		err = fmt.Errorf("%w\nIt links to %s.\nOf a home directory, the sandbox has only the shell's own compilers", err, target)
+	}
 	return fmt.Errorf("%s cannot be started: %w", e.Args[0], err)
+}
+
+// linkTarget follows links to their end, which need not exist.
+func linkTarget(path string) string {
+	const maxLinks = 40 // as in the kernel
+	for range maxLinks {
+		target, err := os.Readlink(path)
+		if err != nil {
+			break
+		}
+		if !filepath.IsAbs(target) {
+			target = filepath.Join(filepath.Dir(path), target)
+		}
+		path = target
+	}
+	return path
 }
 
 // report hands the test driver its sockets in the network of the sandbox. The program inherits neither.
