@@ -3,6 +3,8 @@ package schedule
 import (
 	"slices"
 	"time"
+
+	"paxbank/client/support/lists"
 )
 
 // This file keeps the copies of the bank from loading the machine so much that they change each other's verdicts. A
@@ -20,6 +22,9 @@ const (
 	// calmAfterSlowAnswers is how long after a slow answer in a stall no processes are started. That time does not count
 	// towards the verdict, and further processes would slow the nodes more.
 	calmAfterSlowAnswers = 3 * time.Second
+	// startupsOfWork is how long the waiting sets must take at the pace of the last one, in units of a copy's start, for a
+	// copy to start although no set is slow.
+	startupsOfWork = 8
 	// pauseWhenBusy is the time after which a machine that was too busy is asked again.
 	pauseWhenBusy = time.Second
 )
@@ -55,10 +60,8 @@ func (s *State) mayStartProcesses() bool {
 
 // mayGrow reports whether a further copy may be added now. If only the machine's word is missing, it asks for that.
 func (s *State) mayGrow() bool {
-	outlastsStartup := func(c *bankCopy) bool { return c.running != nil && s.now-c.began > s.rules.Startup }
-	savesTime := s.rules.Startup == 0 || slices.ContainsFunc(s.copies, outlastsStartup)
 	isFull := len(s.copies)-1 >= s.budget.room
-	if !savesTime || isFull || s.now < s.budget.busyUntil {
+	if !s.growthSavesTime() || isFull || s.now < s.budget.busyUntil {
 		return false
 	}
 	if s.budget.isAdmitted {
@@ -71,6 +74,14 @@ func (s *State) mayGrow() bool {
 		s.act(Admit{})
 	}
 	return false
+}
+
+// growthSavesTime reports whether a further copy is likely to be worth its start.
+func (s *State) growthSavesTime() bool {
+	outlastsStartup := func(c *bankCopy) bool { return c.running != nil && s.now-c.began > s.rules.Startup }
+	waiting := lists.Count(s.sets[s.current:], func(set setState) bool { return set.isWaiting })
+	muchIsLeft := time.Duration(waiting)*s.lastTook > startupsOfWork*s.rules.Startup
+	return s.rules.Startup == 0 || muchIsLeft || slices.ContainsFunc(s.copies, outlastsStartup)
 }
 
 // measureAndFits reports whether one more copy fits. If the use of one is due to be measured, it asks for that instead.

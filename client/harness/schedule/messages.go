@@ -8,7 +8,7 @@ type Rules struct {
 	// Room is the most further copies at a time, and Processors the number of processors that the run may use.
 	Room       int
 	Processors float64
-	// Startup is how long a copy takes to start. No further one is worth that before a running set has taken as long.
+	// Startup is how long a copy takes to start. No further one is worth that if the sets are few and quick.
 	Startup time.Duration
 	// Reuses says that a copy takes one set after the other, and that the first one is such a copy while the loop waits.
 	// Otherwise a further copy ends with its set.

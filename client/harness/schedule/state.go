@@ -31,6 +31,8 @@ type State struct {
 	hasEnough bool
 	// hasHung says that some set has ended in a stall.
 	hasHung bool
+	// lastTook is the time of the execution that has ended last.
+	lastTook time.Duration
 
 	lastID, lastCopy int
 	now              time.Duration
@@ -153,6 +155,7 @@ func (s *State) noteEnd(c *bankCopy, e Ended) {
 	ended, set := c.running, &s.sets[c.running.position]
 	ended.hasEnded, set.stalled, s.hasHung = true, e.Stalled, s.hasHung || e.Stalled
 	c.running, c.isStarting, c.unfit = nil, false, e.Unfit
+	s.lastTook = s.now - c.began
 
 	isFirst := c.number == 0
 	if !isFirst && (!s.rules.Reuses || e.NotStarted) {
