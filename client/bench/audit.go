@@ -14,7 +14,7 @@ import (
 // not be determined.
 type audit struct {
 	cutOff   []string // nodes that the load could not reach
-	ownPause string   // says for how long paxbank has not run, or is ""
+	ownFault remark   // says how paxbank has spoiled the run, or is empty
 	// Why no check could be made.
 	hasAbsentNodes, neverIdle bool
 

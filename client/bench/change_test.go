@@ -165,12 +165,14 @@ func TestALimitThatIsNotMetSaysWhy(t *testing.T) {
 	}
 }
 
-func TestWhoSavesABaselineLearnsOfABusyMachine(t *testing.T) {
-	for want, r := range map[bool]*Result{true: busy(sixRuns(1, 0.01)), false: sixRuns(1, 0.01)} {
-		got := !want
-		env := &Env{Stdout: io.Discard, Passed: func(wasBusy bool) error { got = wasBusy; return nil }}
-		if _, err := r.ending(nil).conclude(env, false, exitPass, nil); got != want || err != nil {
-			t.Errorf("busy: %t (%v), want %t", got, err, want)
+func TestSavingOnABusyMachineSavesNothingAndDoesNotPass(t *testing.T) {
+	for want, r := range map[int]*Result{exitUnknown: busy(sixRuns(1, 0.01)), exitPass: sixRuns(1, 0.01)} {
+		var screen strings.Builder
+		saved := false
+		env := &Env{Stdout: &screen, Save: func() error { saved = true; return nil }}
+		code, err := r.ending(nil).conclude(env, false, exitPass, nil)
+		if code != want || err != nil || saved != (want == exitPass) || saved == strings.Contains(screen.String(), notSavedCaution) {
+			t.Errorf("exit code %d (%v), want %d; saved: %t\n%s", code, err, want, saved, &screen)
 		}
 	}
 }

@@ -68,8 +68,9 @@ type Env struct {
 	Dir string
 	// Before is the baseline to compare with, or nil.
 	Before *Stored
-	// Passed is called when the files of a benchmark that has passed are written. Its error ends the command. It may be nil.
-	Passed func(machineWasBusy bool) error
+	// Save keeps a benchmark that has passed on an idle machine, once its files are written. Its error ends the command. It
+	// may be nil.
+	Save func() error
 	// Flags are the names of the flags that the user gave, such as --rate.
 	Flags []string
 	// Commit and Host describe the program and the machine.

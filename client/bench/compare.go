@@ -53,7 +53,7 @@ func (c *Command) CompareStored(env Env, now *Stored) (exitCode int, err error) 
 		p.before = baselines[i]
 		dir := filepath.Join(env.Dir, s.dirOf(*p))
 		if err = os.Mkdir(dir, 0o755); err == nil {
-			err = writeFiles(dir, p.Result.files(p.before))
+			err = p.store(dir)
 		}
 	}
 	if err != nil {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 
@@ -22,6 +21,8 @@ type ending struct {
 	stop    func(why string)
 	verdict func() string
 	wasBusy bool // the machine, in some run
+	// refuseSaving takes back a pass, since no limit can be met against a baseline from a busy machine.
+	refuseSaving func()
 	// files end with the two reports, so that these do not pass unless all others are written.
 	files        []file
 	screen, json func(io.Writer) error
@@ -32,6 +33,9 @@ func (e ending) conclude(env *Env, asJSON bool, code int, cause error) (int, err
 	if code != exitPass && code != exitFail {
 		e.stop(WhyStopped(cause))
 	}
+	if env.Save != nil && e.wasBusy && e.verdict() == Pass {
+		e.refuseSaving()
+	}
 	withdraw := func(err error) {
 		code, cause = exitInternal, errors.Join(cause, err)
 		e.stop(err.Error())
@@ -41,8 +45,8 @@ func (e ending) conclude(env *Env, asJSON bool, code int, cause error) (int, err
 	if err := writeFiles(env.Dir, e.files); err != nil {
 		withdraw(err)
 	}
-	if env.Passed != nil && e.verdict() == Pass {
-		if err := env.Passed(e.wasBusy); err != nil {
+	if env.Save != nil && e.verdict() == Pass {
+		if err := env.Save(); err != nil {
 			withdraw(err)
 		}
 	}
@@ -70,13 +74,14 @@ func (r *Result) ending(before *Result) ending {
 	return ending{
 		stop: func(why string) { r.Stopped = why }, verdict: r.verdict, files: r.files(before), wasBusy: r.wasBusy(),
 		screen: func(w io.Writer) error { return r.printBrief(w, before) }, json: r.json,
+		refuseSaving: func() { r.NotSaved = true },
 	}
 }
 
 func (s *sweep) ending() ending {
 	return ending{
 		stop: func(why string) { s.Stopped = why }, verdict: s.verdict, files: s.files(), screen: s.print, json: s.json,
-		wasBusy: slices.ContainsFunc(s.results(), (*Result).wasBusy),
+		wasBusy: slices.ContainsFunc(s.results(), (*Result).wasBusy), refuseSaving: func() { s.NotSaved = true },
 	}
 }
 
@@ -130,7 +135,6 @@ func (s *Summary) junit(w io.Writer) error {
 // HasResult reports whether a directory has the figures of a benchmark, of a sweep or of the preset cost.
 func HasResult(dir string) bool {
 	return slices.ContainsFunc([]string{resultFile, sweepFile, costFile}, func(name string) bool {
-		_, err := os.Stat(filepath.Join(dir, name))
-		return err == nil
+		return exists(filepath.Join(dir, name))
 	})
 }

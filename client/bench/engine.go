@@ -219,6 +219,7 @@ func (e *engine) run(ctx context.Context, h hooks) error {
 	}
 	wg.Go(func() { every(ctx, resolveInterval, func() { e.resolver.round(ctx) }) })
 	wg.Go(func() { e.tick(ctx) })
+	wg.Go(func() { e.watchOwnClock(ctx) })
 	wg.Go(func() { e.series.run(ctx) })
 	e.begin(ctx, &wg)
 	if e.warmEnd > 0 && e.sleepUntil(ctx, e.warmEnd, e.drained) {
@@ -314,13 +315,10 @@ func (e *engine) drain(ctx context.Context) error {
 	}
 }
 
-// tick makes all workers check their timeouts, and shows that paxbank itself runs.
+// tick makes all workers check their timeouts.
 func (e *engine) tick(ctx context.Context) {
 	s := e.staging()
-	e.pauses.note(time.Now())
-	defer func() { e.pauses.note(time.Now()) }() // a pause may have outlasted the load
 	every(ctx, tickInterval, func() {
-		e.pauses.note(time.Now())
 		for _, w := range e.senders {
 			if freed, now := w.checkTimeouts(); len(freed) > 0 {
 				e.refill(freed, now, s)

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -46,7 +47,9 @@ func TestAComparisonWithoutFlagsMeasuresWhatItsBaselineDid(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	tried := map[string]bool{}
 	for name, flags := range map[string]func(*Command){
+		"a number":  func(c *Command) { c.Transactions = new(int64(99)) },
 		"nothing":   func(*Command) {},
 		"a preset":  func(c *Command) { c.Preset, c.Skew, c.Repeat, c.Seed = "course-2000", new(0.0), 7, 3 },
 		"smallbank": func(c *Command) { c.Preset, c.Cross, c.Unary = "smallbank", new(0.0), true },
@@ -66,6 +69,19 @@ func TestAComparisonWithoutFlagsMeasuresWhatItsBaselineDid(t *testing.T) {
 		baseline, want := planned(t, first, Env{Topology: bank})
 		if _, got := planned(t, withoutFlags(), Env{Before: baseline}); !cmp.Equal(got, want) {
 			t.Errorf("%s: %s", name, cmp.Diff(want, got))
+		}
+
+		given := withoutFlags()
+		flags(given)
+		for field, value := range reflect.ValueOf(*given).Fields() {
+			byDefault := reflect.ValueOf(*withoutFlags()).FieldByIndex(field.Index)
+			tried[field.Name] = tried[field.Name] || !cmp.Equal(value.Interface(), byDefault.Interface())
+		}
+	}
+
+	for field := range reflect.TypeFor[Command]().Fields() {
+		if want := map[bool]string{true: "yes", false: "no"}[tried[field.Name]]; field.Tag.Get("inherit") != want {
+			t.Errorf("%s needs the tag inherit: \"no\", or \"yes\" and a case above", field.Name)
 		}
 	}
 }

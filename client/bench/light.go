@@ -54,6 +54,8 @@ type lightLoad struct {
 	LatencyMicrosByKind map[string]*Percentiles `json:"latency_us_by_kind,omitempty"`
 	// Problems say why there are no latencies.
 	Problems []string `json:"problems,omitempty"`
+
+	record *recorder // nil without latencies
 }
 
 // measuresLightLoad reports whether runs are followed by a light load. Moving items changes the workload during the
@@ -93,13 +95,18 @@ func (s *setup) measureLight(ctx context.Context, l load, title string) (*lightL
 
 	light.Seconds = cmp.Or(light.Seconds, time.Duration(m.engine.ended).Round(100*time.Millisecond).Seconds())
 
+	share, isKnown := m.others.Share()
+	pause := m.engine.pauses.problem(isKnown && 100*share < busyPercent)
 	switch latency := percentiles(m.record.joint()); {
+	case pause != "":
+		light.Problems = []string{pause}
 	case !m.checks.passed():
 		light.Problems = m.checks.problems
 	case latency == nil:
 		light.Problems = []string{"no operation committed"}
 	default:
 		light.LatencyMicros, light.LatencyMicrosByKind = latency, m.record.latencyByKind()
+		light.record = m.record
 	}
 	return light, m.checks
 }

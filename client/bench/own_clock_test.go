@@ -2,22 +2,45 @@ package bench
 
 import (
 	"math"
+	"runtime"
 	"testing"
 	"time"
 )
 
-func TestALongPauseOfPaxbankMakesARunVoid(t *testing.T) {
-	for pause, want := range map[time.Duration]string{100 * time.Millisecond: Pass, 16 * time.Second: Void} {
-		var pauses ownPauses
+func TestAPauseOfPaxbankMakesARunVoid(t *testing.T) {
+	const ms = time.Millisecond
+	for name, c := range map[string]struct {
+		pause, used    time.Duration
+		inWarmup, busy bool
+		want           string
+	}{
+		"a short one":           {pause: 100 * ms, want: Pass},
+		"a standstill":          {pause: 200 * ms, want: Void},
+		"in the warm-up":        {pause: 200 * ms, inWarmup: true, want: Pass},
+		"on a busy machine":     {pause: 200 * ms, busy: true, want: Pass},
+		"its own work":          {pause: 200 * ms, used: 190 * ms, want: Pass},
+		"a suspension, however": {pause: 16 * time.Second, inWarmup: true, busy: true, want: Void},
+	} {
+		m := &measurement{engine: &engine{}}
 		began := time.Now()
-		for _, at := range []time.Duration{0, tickInterval, tickInterval + pause, 2*tickInterval + pause} {
-			pauses.note(began.Add(at))
-		}
+		m.engine.pauses.note(moment{at: began})
+		m.engine.pauses.note(moment{began.Add(c.pause), c.used, !c.inWarmup})
 
-		r := &Run{Counts: Counts{Committed: 9}, record: &recorder{committedInWindow: 9}}
-		r.setVerdict(&audit{money: new(true), replicas: new(true), balances: new(true), commits: new(true), ownPause: pauses.problem()}, true)
-		if r.Verdict != want {
-			t.Errorf("after %s: %s, %q", pause, r.Verdict, r.Problems)
+		r := &Run{Counts: Counts{Committed: 9}, record: &recorder{committedInWindow: 9}, OtherCPUPercent: new(0.0), Busy: c.busy}
+		r.setVerdict(&audit{money: new(true), replicas: new(true), balances: new(true), commits: new(true), ownFault: m.ownFault(r)}, true)
+		if r.Verdict != c.want {
+			t.Errorf("%s: %s, %q", name, r.Verdict, r.Problems)
+		}
+	}
+}
+
+func TestARateThatPaxbankCannotSendBlamesNoBank(t *testing.T) {
+	processors := time.Duration(runtime.GOMAXPROCS(0))
+	for used, want := range map[time.Duration]bool{400 * time.Millisecond: false, 900 * time.Millisecond: true} {
+		m := &measurement{engine: &engine{load: load{unary: true}}}
+		m.after.at, m.after.driver = m.before.at.Add(time.Second), used*processors
+		if behind, keptUp := m.ownFault(&Run{Behind: true}), m.ownFault(&Run{}); (behind != remark{}) != want || keptUp != (remark{}) {
+			t.Errorf("with %s a second: %q and %q", used, behind, keptUp)
 		}
 	}
 }

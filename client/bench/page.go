@@ -50,6 +50,7 @@ type page struct {
 	Tables            []section
 	Remarks           []string
 	Hang              string
+	InSweep           bool
 	Style             template.CSS
 
 	// The charts of a benchmark.
@@ -108,6 +109,7 @@ func (r *Result) page(w io.Writer, before *Result) error {
 		Tables:   append(r.sections(allStatistics), section{Title: "Settings", Header: settingsHeader, Rows: r.Settings.rows()}),
 		Remarks:  sentences(r.remarks()),
 		Hang:     r.lastFacts(),
+		InSweep:  r.inSweep,
 		Style:    template.CSS(viewer.ChartsStyle),
 		Script:   template.JS(viewer.ChartsScript),
 		Source:   viewer.SourceOf(viewer.ChartsScript),

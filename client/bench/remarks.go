@@ -157,7 +157,10 @@ func checkResult(ok *bool) string {
 	return checkFailed
 }
 
-const busyCaution = "machine busy"
+const (
+	busyCaution     = "machine busy"
+	notSavedCaution = "no baseline saved"
+)
 
 // beside returns the cautions that may stand beside a verdict. A busy machine never causes a failure.
 func beside(verdict string, cautions []string) []string {
@@ -243,7 +246,7 @@ func (r *Result) cautions() (all []string) {
 	if r.wasBusy() && r.hang() == "" { // beside a hang, it would read as the cause
 		all = append(all, busyCaution)
 	}
-	return all
+	return nonEmpty(append(all, textfmt.If(r.NotSaved, notSavedCaution)))
 }
 
 // figures returns the throughput and the latency to report, or why there are none.

@@ -266,8 +266,11 @@ type Result struct {
 	Thresholds []threshold `json:"thresholds,omitempty"`
 	// Stopped says what has ended the command early. It then does not pass.
 	Stopped string `json:"stopped,omitempty"`
+	// NotSaved reports that --save was refused, because the machine was busy. It then does not pass.
+	NotSaved bool `json:"not_saved,omitempty"`
 
 	wasRead bool // from its files
+	inSweep bool // its directory lies in that of a sweep
 }
 
 // MarshalJSON adds what was measured. The verdict at the top is that of the whole benchmark, as on the screen and in the

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"runtime"
 	"slices"
 	"time"
 
@@ -120,12 +119,7 @@ func (m *measurement) trial(run *Run, took time.Duration) peak.Trial {
 	executed := run.Counts.Committed + run.Counts.InsufficientFunds
 	t.PerSecond = float64(executed) / time.Duration(e.ended).Seconds()
 	t.Unusable = !t.Overloaded && (executed == 0 || !m.checks.passed() || run.cutOff)
-
-	processors := runtime.GOMAXPROCS(0)
-	if !e.load.unary {
-		processors = min(processors, 2*len(e.senders)) // one goroutine sends, and one receives
-	}
-	t.OwnCPU = (m.after.driver - m.before.driver).Seconds() / m.after.at.Sub(m.before.at).Seconds() / float64(processors)
+	t.OwnCPU = m.ownCPU()
 	return t
 }
 

@@ -100,6 +100,15 @@ var outcomeColumns = []struct {
 
 const readsRemark = "A read that returned a balance counts as committed."
 
+const countsRemark = "Committed/s counts the commits that came in the measured time. Committed counts those that were sent in it, however late they came."
+
+// countsDiffer reports whether a reader would notice that the throughput is not the commits divided by the time.
+func (r *Run) countsDiffer() bool {
+	const noticeable = 0.02
+	committed := float64(r.Counts.Committed)
+	return r.CommittedPerS != nil && math.Abs(*r.CommittedPerS*r.Seconds-committed) > noticeable*committed
+}
+
 func (r *Result) runsSection() section {
 	title := "Operations" + textfmt.If(r.Settings.Reads != "", " (transfers and reads)") + " by outcome"
 	s := section{Title: title, Header: []string{">Run", "Balances", ">Committed/s"}}
@@ -111,6 +120,7 @@ func (r *Result) runsSection() section {
 	notes := []string{
 		textfmt.If(r.Settings.Reads != "", "%s", readsRemark),
 		textfmt.If(hasEmptyCell(s.Rows), "A run that did not pass has no throughput."),
+		textfmt.If(slices.ContainsFunc(r.Runs, (*Run).countsDiffer), "%s", countsRemark),
 	}
 	for _, column := range outcomeColumns {
 		if !slices.ContainsFunc(r.Runs, func(run *Run) bool { return column.of(run) > 0 }) {

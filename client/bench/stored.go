@@ -45,8 +45,8 @@ func Open(dir string) (*Stored, error) {
 	return nil, fmt.Errorf("there is no %s or %s in it; name the directory of a benchmark", resultFile, sweepFile)
 }
 
-// IsResultFile reports whether a path has the name of the file with the figures of a benchmark or a sweep.
-func IsResultFile(path string) bool {
+// isResultFile reports whether a path has the name of the file with the figures of a benchmark or a sweep.
+func isResultFile(path string) bool {
 	return slices.Contains([]string{resultFile, sweepFile}, filepath.Base(path))
 }
 

@@ -68,6 +68,8 @@ type sweep struct {
 	Verdict string `json:"verdict"` // as on the screen and in the exit code
 	// Stopped says what has ended the command early. It then does not pass.
 	Stopped string `json:"stopped,omitempty"`
+	// NotSaved reports that --save was refused, because the machine was busy. It then does not pass.
+	NotSaved bool `json:"not_saved,omitempty"`
 	// Values are all that were asked for. Points are fewer if the sweep was stopped early.
 	Values []float64 `json:"values"`
 	// With a second --sweep, there is a point for each pair of values.
@@ -142,10 +144,24 @@ func (s *sweep) measure(ctx context.Context, p *point) (exitCode int, err error)
 	}
 
 	s.Points = append(s.Points, at)
-	if writing := writeFiles(p.env.Dir, at.Result.files(p.before)); writing != nil {
+	if writing := at.store(p.env.Dir); writing != nil {
 		return exitInternal, errors.Join(err, writing)
 	}
+	at.Result.dropHistograms()
 	return exitCode, err
+}
+
+// store writes the files of a point into its directory.
+func (p *sweepPoint) store(dir string) error {
+	p.Result.inSweep = true
+	return writeFiles(dir, p.Result.files(p.before))
+}
+
+// dropHistograms frees what only the result's own files and thresholds need. That is some MiB for each run.
+func (r *Result) dropHistograms() {
+	for _, run := range r.Runs {
+		run.record, run.light().record = nil, nil
+	}
 }
 
 func (s *sweep) files() []file {
@@ -164,7 +180,7 @@ func (s *sweep) isUnfinished() bool { return s.Stopped != "" || len(s.Points) < 
 
 func (s *sweep) verdict() string {
 	worst := Pass
-	if s.isUnfinished() {
+	if s.isUnfinished() || s.NotSaved {
 		worst = Unknown
 	}
 	for _, p := range s.Points {

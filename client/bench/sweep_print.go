@@ -117,7 +117,7 @@ func (s *sweep) cautions() (all []string) {
 			}
 		}
 	}
-	return all
+	return nonEmpty(append(all, textfmt.If(s.NotSaved, notSavedCaution)))
 }
 
 // rowRemarks returns in a few words each what a reader of a row has to know.

@@ -24,6 +24,8 @@ type threshold struct {
 	Operations int64 `json:"operations,omitempty"`
 
 	measure string
+	// under names the load of a latency, unless that is the only one.
+	under string
 	// inverted: it demands a long latency, which is mostly a mistake.
 	inverted bool
 	// rough: it judges a percentile for which the tables have too few operations.
@@ -51,7 +53,7 @@ func thresholdRows(all []threshold) (rows [][]string) {
 
 // gotText returns the figure, and for a latency the number of its operations.
 func (t *threshold) gotText() string {
-	return t.Got + textfmt.If(t.Operations > 0, "%s", " (from "+textfmt.Thousands(t.Operations)+" operations)")
+	return t.Got + textfmt.If(t.Operations > 0, "%s", " (from "+textfmt.Thousands(t.Operations)+" operations"+t.under+")")
 }
 
 func (r *Result) thresholdSection() section {
@@ -146,7 +148,7 @@ func (r *Result) checkThresholds(all []testset.Expectation) {
 		got := limited.of(r, target)
 		t.measure = measure
 		if latency := limited.statistic; latency.name != "" {
-			t.Operations = r.waits(target).count()
+			t.Operations, t.under = r.waits(target).count(), toReport(r).under
 			t.inverted = strings.HasPrefix(strings.TrimSpace(e.Expected), ">")
 			t.rough = got.Measured && latency.percentile > 0 && !supported(t.Operations, latency.percentile)
 		}
@@ -203,25 +205,27 @@ func (r *Result) longestFailover(cluster string) (longest condition.Figure) {
 	return longest
 }
 
-// waits returns the latencies of the operations that a target selects.
+// waits returns the latencies of the operations that a target selects, under the load whose latencies are reported.
 func (r *Result) waits(target string) *waits {
 	all := newWaits()
 	for _, run := range r.Runs {
-		if target == condition.Healthy {
-			all.merge(run.record.healthy)
-		}
-		started := float64(max(run.Counts.definite()+run.Counts.Unknown, 1))
-		for k, name := range workload.KindNames {
-			if cmp.Or(target, name) != name {
-				continue
-			}
-			all.answers.Merge(run.record.latency[k])
-			all.merge(run.record.failed[k])
-			c := run.CountsByKind[name]
-			// Operations that never started have no kind yet: each kind gets its share.
-			notStarted := float64(run.NotStarted) * float64(c.definite()+c.Unknown) / started
-			all.unanswered += int64(math.Ceil(notStarted))
+		if toReport(r) == &underFullLoad {
+			all.addRecorded(run.record, target)
+			all.unanswered += run.notStartedOf(target)
+		} else if light := run.light().record; light != nil {
+			all.addRecorded(light, target)
 		}
 	}
 	return all
+}
+
+// notStartedOf returns how many operations of a target never started. They have no kind yet, so each kind gets its share.
+func (r *Run) notStartedOf(target string) (count int64) {
+	started := float64(max(r.Counts.definite()+r.Counts.Unknown, 1))
+	for _, name := range workload.KindNames {
+		if c := r.CountsByKind[name]; cmp.Or(target, name) == name {
+			count += int64(math.Ceil(float64(r.NotStarted) * float64(c.definite()+c.Unknown) / started))
+		}
+	}
+	return count
 }

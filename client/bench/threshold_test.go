@@ -97,3 +97,22 @@ func TestWhatCanBeLimited(t *testing.T) {
 		}
 	}
 }
+
+func TestALimitOnLatencyJudgesTheLoadThatIsReported(t *testing.T) {
+	var e testset.Expectation
+	if err := e.ParseSpeed("p50 <=10ms"); err != nil {
+		t.Fatal(err)
+	}
+	for want, light := range map[string]*lightLoad{
+		Fail:    nil,
+		Pass:    {record: answered(workload.Intra, 100, time.Millisecond).record},
+		Unknown: {Problems: []string{"no operation committed"}},
+	} {
+		run := answered(workload.Intra, 100, time.Second)
+		run.LightLoad = light
+		r := resultOf(run)
+		if r.checkThresholds([]testset.Expectation{e}); r.Thresholds[0].Verdict != want {
+			t.Errorf("%+v, want %s", r.Thresholds[0], want)
+		}
+	}
+}

@@ -67,7 +67,7 @@ func (m *measurement) result(a *audit) *Run {
 	if m.env.Attach {
 		a.cutOff = e.bank.cutOff()
 	}
-	a.ownPause = e.pauses.problem()
+	a.ownFault = m.ownFault(r)
 	r.setVerdict(a, e.load.mix.Uniform())
 	if r.Verdict == Pass {
 		r.setRates(e)
@@ -139,8 +139,8 @@ func (r *Run) setVerdict(a *audit, uniform bool) {
 		r.Behind, r.LatencyGrows, r.LostLeaders = false, false, nil
 		r.Problems = append(r.Problems, cutOffProblem(a.cutOff))
 		r.Advice = "Check the network, and measure again."
-	case a.ownPause != "":
-		r.makeVoid(a.ownPause, "Measure again.")
+	case a.ownFault.fact != "":
+		r.makeVoid(a.ownFault.fact, a.ownFault.advice)
 		r.cutOff, r.Behind, r.LatencyGrows, r.LostLeaders = true, false, false, nil
 	case !a.passed():
 		r.Verdict = Unknown
@@ -189,7 +189,7 @@ func worse(a, b string) string {
 // verdict returns the most severe verdict of the runs and, if that allows a result, of the thresholds.
 func (r *Result) verdict() string {
 	worst := Pass
-	if stopped := r.Stopped != "" || len(r.Runs) < r.Settings.Repeat; stopped || r.withoutFault() {
+	if stopped := r.Stopped != "" || len(r.Runs) < r.Settings.Repeat; stopped || r.withoutFault() || r.NotSaved {
 		worst = Unknown
 	}
 	for _, run := range r.Runs {

@@ -1,8 +1,11 @@
 package bench
 
 import (
+	"cmp"
+
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"paxbank/client/bench/workload"
 	"paxbank/client/input/condition"
 	"paxbank/client/input/testset"
 )
@@ -31,6 +34,19 @@ func (w *waits) merge(other *waits) {
 	w.answers.Merge(other.answers)
 	w.unanswered += other.unanswered
 	w.longest = max(w.longest, other.longest)
+}
+
+// addRecorded adds the operations of a recorder that a target selects.
+func (w *waits) addRecorded(r *recorder, target string) {
+	if target == condition.Healthy {
+		w.merge(r.healthy)
+	}
+	for k, name := range workload.KindNames {
+		if cmp.Or(target, name) == name {
+			w.answers.Merge(r.latency[k])
+			w.merge(r.failed[k])
+		}
+	}
 }
 
 // figure returns one of condition.Latencies. As in a test set, operations without an answer are the slowest, and count with

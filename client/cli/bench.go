@@ -77,7 +77,7 @@ func (c *benchCommand) measureOrCompare(ctx context.Context, d *cli, env bench.E
 	if len(stored) == 2 { // measure nothing
 		return c.compareStored(d, env, stored[1])
 	}
-	if err := cmp.Or(c.checkSave(), c.chooseBank(d, &env)); err != nil {
+	if err := cmp.Or(c.baselines().CheckName(c.Save), c.chooseBank(d, &env)); err != nil {
 		return result.ExitUsage, usage("%w", err)
 	}
 	if err := c.Inherit(&env); err != nil {
@@ -144,7 +144,7 @@ func (c *benchCommand) measureNodes(ctx context.Context, d *cli, env bench.Env) 
 	env.Dir = c.dir
 	env.Progress, env.Processes, env.Facts = longProgress(d), d.setProcesses, d.facts()
 	if c.Save != "" {
-		env.Passed = c.save
+		env.Save = c.save
 	}
 	code, err = c.Command.Run(ctx, env)
 	page := filepath.Join(env.Dir, bench.PageFile)
@@ -162,7 +162,7 @@ func (c *benchCommand) measureNodes(ctx context.Context, d *cli, env bench.Env) 
 	case code == result.ExitPass:
 		d.note("%s", c.saving)
 	default:
-		d.note("Not saved as the baseline %s, since the benchmark did not pass.", c.Save)
+		d.note("Not saved as the baseline %s, since that needs a pass on an idle machine.", c.Save)
 	}
 	if err != nil {
 		err = &exitError{code, err}

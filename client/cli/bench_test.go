@@ -270,16 +270,6 @@ func TestABaselineStaysWhereItIs(t *testing.T) {
 	p.expect(0, "--compare main --compare results/bench/latest/skew-0.5")
 }
 
-func TestABenchmarkOfABusyMachineIsNotSaved(t *testing.T) {
-	c := &benchCommand{Results: t.TempDir(), dir: t.TempDir()}
-	c.Save = "main"
-	for _, wasBusy := range []bool{true, false} {
-		if err := c.save(wasBusy); err != nil || exists(c.savedDir("main")) == wasBusy {
-			t.Errorf("busy: %t: %s (%v)", wasBusy, c.saving, err)
-		}
-	}
-}
-
 func TestViewServesEveryLinkAndNothingElse(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
