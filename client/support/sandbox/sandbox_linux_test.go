@@ -54,13 +54,13 @@ func TestProgramIsMissing(t *testing.T) {
 	contained(t)
 	s := newScene(t, Auto)
 	err := errors.Join(os.Symlink("python3", filepath.Join(s.policy.Work, "python")),
-		os.Symlink("/home/a/bin/python3", filepath.Join(s.policy.Work, "python3")))
+		os.Symlink("/elsewhere/bin/python3", filepath.Join(s.policy.Work, "python3")))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for program, want := range map[string]string{
 		"no-such-program": "no-such-program cannot be started: ", "./nothing": "./nothing cannot be started: ", "./mine": "permission denied",
-		"./python": "It links to /home/a/bin/python3.\nOf a home directory",
+		"./python": "It links to /elsewhere/bin/python3.\nOf a home directory",
 	} {
 		if r, text := s.run(t, nil, program); r != "exit status 127" || !strings.Contains(text, want) {
 			t.Errorf("%s: %s, %s", program, r, text)
