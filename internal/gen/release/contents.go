@@ -16,8 +16,8 @@ import (
 
 // contents are the files and directories of the repository that every archive has.
 var contents = []string{
-	"LICENSE", "SECURITY.md", "results/README.md",
-	"docs/README.md", "docs/img", "docs/manual", "docs/reference", // not docs/internals, which explains a solution
+	"LICENSE", "SECURITY.md", "CHANGELOG.md", "results/README.md",
+	"docs/README.md", "docs/upgrading.md", "docs/img", "docs/manual", "docs/reference", // not docs/internals, which explains a solution
 	"proto/paxbank/v1/bank.proto", "proto/paxbank/v1/control.proto", "proto/paxbank/v1/inspect.proto", "proto/paxbank/v1/shards.proto",
 	"examples/github/README.md",
 	"examples/github/action.yml", "examples/github/bank.yml", "examples/github/class.yml", "examples/github/compilers.yml",
