@@ -129,10 +129,7 @@ func (s *sampler) run(ctx context.Context) {
 	e := s.engine
 	for from := int64(0); from < e.finish; {
 		waited := e.sleepUntil(ctx, s.next(from), e.drained)
-		if ctx.Err() != nil {
-			return
-		}
-		now := e.now()
+		now := e.now() // also if ctx has ended, as it may have done right after the last operation
 		s.take(from, now)
 		if from = now; !waited {
 			return
