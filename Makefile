@@ -187,7 +187,7 @@ lint-examples:
 
 # Functions that no program needs to reach: helpers of tests, what only the page's WebAssembly calls, and the
 # exported names of adapter, which other modules use. A function for one system belongs in a file for that system.
-TEST_HELPERS = client/e2e|client/nodes/fakebank|client/[a-z]+/[a-z]+test|internal/(arch|gen|testenv|viewer/browser)
+TEST_HELPERS = client/e2e|client/nodes/fakebank|client/[a-z/]+/[a-z]+test|internal/(arch|gen|testenv|viewer/browser)
 MAY_BE_UNREACHED = ^($(TEST_HELPERS)|site/(page|world))/|^adapter/.*: ([A-Z][A-Za-z]*\.)?[A-Z][A-Za-z]*$$
 
 deadcode:

@@ -322,8 +322,8 @@ func TestViewServesEveryLinkAndNothingElse(t *testing.T) {
 			}
 		}
 	}
-	if want := 1 + 3 + 4*2; len(found) != want {
-		t.Errorf("%d addresses, want the page, its 3 files, and a page and a file for each point: %q", len(found), found)
+	if want := 2 + 3 + 4*2; len(found) != want {
+		t.Errorf("%d addresses, want the page with and without its name, its 3 files, and a page and a file for each point: %q", len(found), found)
 	}
 
 	testenv.WriteFiles(t, p.dir, map[string]string{"results/bench/report.md": "outside"})

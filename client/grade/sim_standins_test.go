@@ -345,7 +345,7 @@ func asPrinted(onNodes *record.Set, o output) record.Set {
 	}
 	set.NoViews = !o.showsViews
 	if o.showsViews && o.elects {
-		set.Views = []record.View{{Ballot: "1", Leader: "n1"}, {Ballot: "2", Leader: "n1"}}
+		set.Views = []record.View{{Ballot: "1", Leader: "n1"}, {Ballot: "2", Leader: "n2"}}
 	}
 	return set
 }

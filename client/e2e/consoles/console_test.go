@@ -506,5 +506,10 @@ type replayingMachine struct {
 
 func (m replayingMachine) Consoles() operator.StartHost { return m.session }
 
-// Follow follows nothing, since the clock of the session does not fit the merged log.
-func (replayingMachine) Follow(string, *mergedlog.Live) *mergedlog.Follower { return nil }
+// Follow follows only real processes, since the clock of a session does not fit the merged log.
+func (m replayingMachine) Follow(dir string, live *mergedlog.Live) *mergedlog.Follower {
+	if m.session != nil {
+		return nil
+	}
+	return m.ThisMachine.Follow(dir, live)
+}
