@@ -103,7 +103,9 @@ func (a *attempt) withhold(o score.Outcome) bool {
 
 // withSymptom describes a disruption together with the failure that it has caused, such as an import of a missing module.
 func withSymptom(cause score.Disruption, all []score.Disruption) string {
-	at := slices.IndexFunc(all, func(d score.Disruption) bool { return d.Kind == score.Obstacle && d.Reason == cause.Reason && d != cause })
+	at := slices.IndexFunc(all, func(d score.Disruption) bool {
+		return d.Kind == score.Obstacle && d.Reason == cause.Reason && d != cause
+	})
 	if at < 0 {
 		return cause.String()
 	}
