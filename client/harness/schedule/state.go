@@ -183,13 +183,17 @@ func (s *State) busyCopies() []*bankCopy {
 // startSets starts as many sets as it can, in the order of the plan.
 func (s *State) startSets() {
 	// A first copy that is reused is a worker like any other, so nothing starts while the loop has it.
-	if s.hasEnough || s.isExclusive || s.rules.Reuses && s.loopRuns {
+	loopHasWorker := s.rules.Reuses && s.loopRuns
+	if s.hasEnough || s.isExclusive || loopHasWorker {
 		return
 	}
 
 	for position := s.current; position < min(s.current+maxSetsAhead, len(s.sets)); position++ {
 		set := s.rules.Sets[position]
-		isForLoop := position == s.current && !s.rules.Reuses || set.Alone && !(set.MayHang && s.hasHung)
+		isLoopsOwn := position == s.current && !s.rules.Reuses
+		isLikelyToHang := set.MayHang && s.hasHung
+		needsMachine := set.Alone && !isLikelyToHang
+		isForLoop := isLoopsOwn || needsMachine
 		switch {
 		case s.rules.EndsAtFailure && position > s.current && s.sets[position-1].stalled:
 			return // that set is likely to end the run
