@@ -148,9 +148,11 @@ func (n *nemesis) target(ctx context.Context, i int) (*peer, error) {
 			return n.hit[earlier], nil
 		}
 	}
-	roles := testset.Roles{Successors: make([]string, len(b.clusters))}
+	roles := testset.Roles{Leaders: make([]string, len(b.clusters)), Successors: make([]string, len(b.clusters))}
+	if c, isRole := ev.selector.ClusterOfRole(); isRole { // nodes under load may take seconds to tell
+		roles.Leaders[c] = b.control.Leader(ctx, b.able(c))
+	}
 	for c := range b.clusters {
-		roles.Leaders = append(roles.Leaders, b.control.Leader(ctx, b.able(c)))
 		roles.Live = append(roles.Live, b.liveIDs(c)...)
 	}
 	id := cmp.Or(ev.selector.Nodes(&roles)...)
@@ -192,6 +194,9 @@ func (n *nemesis) restart(ctx context.Context, p *peer) error {
 	return err
 }
 
+// lateFault is the delay from which on a result says that a fault came later than it was asked for.
+const lateFault = time.Second
+
 // report adds the faults to a run, and the failovers. REQUIRES: run and the load have ended.
 func (n *nemesis) report(r *Run) *failover.Service {
 	e := n.engine
@@ -208,6 +213,9 @@ func (n *nemesis) report(r *Run) *failover.Service {
 		}
 		cluster, at, first := n.hit[i].cluster, time.Duration(f.at), time.Duration(f.first)
 		r.Faults = append(r.Faults, result(n.events[i].what(), n.hit[i].id, cluster, at))
+		if after := at - time.Duration(e.warmEnd); after-n.events[i].at >= lateFault {
+			r.lateFaults = append(r.lateFaults, fmt.Sprintf("%s took effect only after %.1f s", n.events[i].flag(), after.Seconds()))
+		}
 		if first != 0 {
 			r.Faults[i].FirstCommitMillis = millis(first - at)
 			firstCommits = append(firstCommits, failover.Request{From: cluster, To: cluster, Sent: at, End: first, Executed: true, Excused: true})

@@ -10,6 +10,7 @@ import (
 	"paxbank/client/nodes/readiness"
 	"paxbank/client/nodes/rpc"
 	"paxbank/client/nodes/running"
+	"paxbank/client/nodes/stall"
 	"paxbank/client/record"
 	"paxbank/client/record/events"
 	"paxbank/client/report"
@@ -48,6 +49,9 @@ func (m *measurement) noteHang(ctx context.Context, run *Run) {
 
 	m.env.Progress("looking whether the bank still works")
 	before := m.bank.stalledNodes(ctx)
+	if run.Busy {
+		readiness.Pause(ctx, stall.Shown) // a right bank may need that long for an election there
+	}
 	readiness.Pause(ctx, hangProbe)
 	facts := m.stallFacts(ctx, awaited)
 	standsStill := slices.EqualFunc(before, facts.Nodes, func(a, b record.StalledNode) bool { return a.Applied == b.Applied })

@@ -95,8 +95,7 @@ func (s *setup) measureLight(ctx context.Context, l load, title string) (*lightL
 
 	light.Seconds = cmp.Or(light.Seconds, time.Duration(m.engine.ended).Round(100*time.Millisecond).Seconds())
 
-	share, isKnown := m.others.Share()
-	pause := m.engine.pauses.problem(isKnown && 100*share < busyPercent)
+	pause := m.engine.pauses.problem(m.machineWasIdle())
 	switch latency := percentiles(m.record.joint()); {
 	case pause != "":
 		light.Problems = []string{pause}

@@ -25,6 +25,7 @@ type measurement struct {
 	before, after usage
 	begun         time.Time
 	others        machineload.Others
+	seesNodes     bool                           // others does not count the nodes
 	lastCommit    time.Time                      // as far as the progress line has seen
 	stalled       *record.Stall                  // the facts that the user has seen last, or nil
 	printed       func(id string) launch.Printed // nil for attached nodes
@@ -50,7 +51,7 @@ func (m *measurement) take(ctx context.Context, title string) error {
 	if err != nil {
 		return err
 	}
-	m.lastCommit = time.Now()
+	m.lastCommit, m.seesNodes = time.Now(), m.findsNodes()
 	if m.nodes.Processes != nil {
 		m.printed = m.nodes.Processes.Printed()
 	}
@@ -100,7 +101,7 @@ func (m *measurement) run(ctx context.Context, title string) error {
 			wg.Go(func() { m.resharding.run(sideCtx) })
 		},
 		begin: func() {
-			m.others.Start(os.Getpid())
+			m.others.Start(m.ownProcesses)
 			m.begun = time.Now()
 			m.before = m.engine.measureUsage(ctx, m.pids())
 			if m.profiler != nil {

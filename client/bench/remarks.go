@@ -63,7 +63,7 @@ func (r *Result) remarks() []remark {
 
 // remarks returns what was unusual in a run.
 func (r *Run) remarks(withProblems bool) []remark {
-	var facts []string
+	facts := slices.Clone(r.lateFaults)
 	if r.Elections != nil && *r.Elections > 0 {
 		facts = append(facts, fmt.Sprintf("leader elections during the run: %d", *r.Elections))
 	}

@@ -163,6 +163,7 @@ type Run struct {
 	oneAtATime       bool
 	fromTopologyFile bool // the bank, and so its initial balance
 	reasons          reasons
+	lateFaults       []string // sentences
 }
 
 // Baseline is the best that the machine could do right before the run.

@@ -13,9 +13,7 @@ import (
 // rates measure rejected operations rather than work.
 const minCommittedShare = 0.99
 
-// busyPercent is the share of the processors from which on other programs lower a result. The
-// kernel's own work for the nodes, and what the host of a virtual machine takes, stay below it.
-const busyPercent = 30
+
 
 // A bank is behind the schedule if it answers less than minAnsweredShare of the operations that
 // are due, and at least minBacklog too few: some are in flight at any moment.
@@ -59,11 +57,8 @@ func (m *measurement) result(a *audit) *Run {
 	case l.rate > 0:
 		r.checkSchedule(l.duration, l.warmup)
 	}
-	// Attached nodes would count as other programs.
-	if share, known := m.others.Share(); known && !m.env.Attach {
-		percent := math.Round(100 * share)
-		r.OtherCPUPercent, r.Busy = &percent, percent >= busyPercent
-	}
+	r.OtherCPUPercent = m.othersPercent()
+	r.Busy = r.OtherCPUPercent != nil && !m.machineWasIdle()
 	if m.env.Attach {
 		a.cutOff = e.bank.cutOff()
 	}

@@ -77,6 +77,9 @@ func (s *Selector) single() bool {
 	return len(s.among) == 1 || s.role != "" && s.role != followersRole && s.role != othersRole
 }
 
+// ClusterOfRole returns the position of the cluster whose role the selector names, if it names one.
+func (s *Selector) ClusterOfRole() (cluster int, isRole bool) { return s.cluster, s.role != "" }
+
 // Nodes returns the selected nodes in the order of the topology; none if nobody has the role.
 func (s *Selector) Nodes(r *Roles) []string {
 	ids := slices.DeleteFunc(slices.Clone(s.among), func(id string) bool {

@@ -11,6 +11,7 @@ import (
 	"maps"
 	"net"
 	"sync"
+	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -55,6 +56,8 @@ type Bank struct {
 	// ElectOnRead: after a reset a cluster has no leader until one of its nodes is asked for
 	// a balance. Set before the first call.
 	ElectOnRead bool
+	// Election is for how long a cluster has no leader after its leader has failed. Set before the first call.
+	Election time.Duration
 	// Applied, when set, returns the index that a node reports as applied, from the real one.
 	// It is called under the bank's lock.
 	Applied func(node string, index uint64) uint64
@@ -110,6 +113,8 @@ type Bank struct {
 	// places are the clusters that items have moved to, in order.
 	places map[int64][]int
 	log    [][]*pb.LogEntry
+	// elected has, by cluster, the end of its last Election.
+	elected map[int]time.Time
 }
 
 // Node is one server.
@@ -152,7 +157,7 @@ func Start(t *topology.Topology) (*Bank, error) {
 
 // StartOn is Start on any network.
 func StartOn(t *topology.Topology, listen Listen) (*Bank, error) {
-	b := &Bank{requests: map[string]int{}, listen: listen}
+	b := &Bank{requests: map[string]int{}, elected: map[int]time.Time{}, listen: listen}
 	withAddresses := *t
 	withAddresses.Clusters = nil
 	for c, cl := range t.Clusters {
@@ -310,6 +315,9 @@ func (n *Node) setLive(live bool) {
 	if n.live == live {
 		return
 	}
+	if !live && n.bank.Election > 0 && n.bank.leader(n.cluster) == n.id {
+		n.bank.elected[n.cluster] = time.Now().Add(n.bank.Election)
+	}
 	if !live && !n.behind {
 		current := n.replica()
 		n.kept = replica{balances: maps.Clone(current.balances), log: current.log}
@@ -365,7 +373,7 @@ func (b *Bank) down(cluster int) int {
 }
 
 func (b *Bank) leader(cluster int) string {
-	if !b.quorum(cluster) {
+	if !b.quorum(cluster) || time.Now().Before(b.elected[cluster]) {
 		return ""
 	}
 	for _, n := range b.nodes {

@@ -5,28 +5,28 @@ import (
 	"sync"
 )
 
-// Others measures the share of the processors that programs outside a tree of processes use between Start and Stop.
-// A process of the tree that ends in between counts as another program, unless Keep was called. The zero value is ready.
+// Others measures the share of the processors that programs outside some trees of processes use between Start and Stop.
+// A process of these that ends in between counts as another program, unless Keep was called. The zero value is ready.
 type Others struct {
 	mu            sync.Mutex
-	pid           int // 0 outside of a measurement
+	roots         func() []int // nil outside of a measurement
 	before, after sample
 }
 
-// Start begins to measure, for a process and its descendants.
-func (o *Others) Start(pid int) {
+// Start begins to measure. roots returns the processes that, with their descendants, are no others at that moment.
+func (o *Others) Start(roots func() []int) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	r := machine()
-	o.pid, o.before, o.after = pid, r.sample(pid), sample{}
+	o.roots, o.before, o.after = roots, r.sample(roots()...), sample{}
 }
 
 // Keep notes the times of the tree's processes, before one of them is killed.
 func (o *Others) Keep() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if r := machine(); o.pid != 0 {
-		o.advance(r.sample(o.pid))
+	if r := machine(); o.roots != nil {
+		o.advance(r.sample(o.roots()...))
 	}
 }
 
@@ -35,7 +35,7 @@ func (o *Others) Stop() {
 	o.Keep()
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.pid = 0
+	o.roots = nil
 }
 
 // advance makes a sample the last one. Threads that have ended keep their times.

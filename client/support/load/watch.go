@@ -106,9 +106,13 @@ type sample struct {
 	used    time.Duration // by all programs
 }
 
-func (r *Resources) sample(pid int) sample {
+func (r *Resources) sample(roots ...int) sample {
 	s := sample{at: time.Now(), threads: map[string]times{}, used: r.used()}
-	for dirs := []string{fmt.Sprintf("proc/%d/task", pid)}; len(dirs) > 0; dirs = dirs[1:] {
+	var dirs []string
+	for _, pid := range roots {
+		dirs = append(dirs, fmt.Sprintf("proc/%d/task", pid))
+	}
+	for ; len(dirs) > 0; dirs = dirs[1:] {
 		threads, _ := fs.ReadDir(r.root, dirs[0]) // it may have ended
 		for _, t := range threads {
 			if f := strings.Fields(readText(r.root, path.Join(dirs[0], t.Name(), "schedstat"))); len(f) > 1 {

@@ -28,8 +28,7 @@ type transfer struct {
 
 const transferSize = 28
 
-func (t transfer) encode() []byte {
-	command := make([]byte, 0, transferSize)
+func (t transfer) appendTo(command []byte) []byte {
 	command = binary.LittleEndian.AppendUint32(command, t.From)
 	command = binary.LittleEndian.AppendUint32(command, t.To)
 	command = binary.LittleEndian.AppendUint32(command, t.Amount)
@@ -51,23 +50,21 @@ func newBalances() *Balances {
 	return b
 }
 
-// Apply executes a transfer, and reports whether it has moved money.
-func (b *Balances) Apply(command []byte) bool {
-	if len(command) != transferSize {
-		return false
-	}
-	from := binary.LittleEndian.Uint32(command)
-	to := binary.LittleEndian.Uint32(command[4:])
-	amount := int64(binary.LittleEndian.Uint32(command[8:]))
-
+// Apply executes the transfers of an entry of the log, and returns how many have moved money.
+func (b *Balances) Apply(entry []byte) (moved uint32) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if max(from, to) >= itemsPerCluster || b.items[from] < amount {
-		return false
+	for ; len(entry) >= transferSize; entry = entry[transferSize:] {
+		from := binary.LittleEndian.Uint32(entry)
+		to := binary.LittleEndian.Uint32(entry[4:])
+		amount := int64(binary.LittleEndian.Uint32(entry[8:]))
+		if max(from, to) < itemsPerCluster && b.items[from] >= amount {
+			b.items[from] -= amount
+			b.items[to] += amount
+			moved++
+		}
 	}
-	b.items[from] -= amount
-	b.items[to] += amount
-	return true
+	return moved
 }
 
 // Copy returns the present balances, for a snapshot that is written while transfers go on.

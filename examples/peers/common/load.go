@@ -15,9 +15,11 @@ import (
 )
 
 // load is that of paxbank bench --unary --inflight 1 --cross 0: each client sends a transfer within a random cluster,
-// and the next one when it has the answer.
+// and the next one when it has the answer. With a batch, it sends so many at once.
 type load struct {
 	clients          int
+	batch            int // transfers in a call
+	method           string
 	warmUp, duration time.Duration
 }
 
@@ -40,14 +42,14 @@ func (l load) run(leaders []string) (float64, error) {
 	for client := range uint64(l.clients) {
 		clients.Go(func() {
 			for sequence := uint64(1); time.Now().Before(end); sequence++ {
-				moved, err := submit(connections[rand.N(Clusters)], randomTransfer(client, sequence))
+				moved, err := l.submit(connections[rand.N(Clusters)], client, sequence)
 
 				switch now := time.Now(); {
 				case now.Before(begin), now.After(end):
 				case err != nil:
 					failed.Add(1)
-				case moved:
-					committed.Add(1)
+				default:
+					committed.Add(int64(moved))
 				}
 			}
 		})
@@ -69,8 +71,12 @@ func randomTransfer(client, sequence uint64) transfer {
 	return transfer{From: from, To: to, Amount: 1 + rand.Uint32N(10), Client: client, Sequence: sequence}
 }
 
-func submit(leader *grpc.ClientConn, t transfer) (moved bool, err error) {
-	var reply wrapperspb.BoolValue
-	err = leader.Invoke(context.Background(), submitMethod, wrapperspb.Bytes(t.encode()), &reply)
+func (l load) submit(leader *grpc.ClientConn, client, sequence uint64) (moved uint32, err error) {
+	transfers := make([]byte, 0, l.batch*transferSize)
+	for range l.batch {
+		transfers = randomTransfer(client, sequence).appendTo(transfers)
+	}
+	var reply wrapperspb.UInt32Value
+	err = leader.Invoke(context.Background(), l.method, wrapperspb.Bytes(transfers), &reply)
 	return reply.Value, err
 }

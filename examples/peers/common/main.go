@@ -28,12 +28,18 @@ type Result struct {
 // Main is the program of a bank. It starts itself three times as a node, measures, and prints a Result.
 func Main(start StartEngine) {
 	var l load
-	flag.IntVar(&l.clients, "clients", 64, "clients, each with one transfer under way")
+	flag.IntVar(&l.clients, "clients", 64, "clients, each with one call under way")
+	flag.IntVar(&l.batch, "batch", 1, "transfers in each call")
+	isPacked := flag.Bool("packed", false, "put all transfers of a call into one entry of the log")
 	flag.DurationVar(&l.duration, "duration", 2*time.Second, "how long to measure")
 	flag.DurationVar(&l.warmUp, "warmup", time.Second, "how long the load runs before that")
 	dir := flag.String("results", ".", "directory on the disk that is to be measured")
 	process := flag.Int("node", -1, "run as this node; the program passes that to itself")
 	flag.Parse()
+	l.method = submitMethod
+	if *isPacked {
+		l.method = packedMethod
+	}
 
 	var err error
 	if *process >= 0 {

@@ -4,8 +4,11 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math"
 	"net"
 	"os"
+	"path"
+	"slices"
 	"time"
 
 	"google.golang.org/grpc"
@@ -14,8 +17,9 @@ import (
 
 // Engine has the replicas of one process, on a Raft library.
 type Engine interface {
-	// Propose returns when a command is synced on a majority of a cluster and applied here, with the result of Apply.
-	Propose(cluster int, command []byte) (bool, error)
+	// Propose returns when some entries are synced on a majority of a cluster and applied here, with the sum of the
+	// results of Apply.
+	Propose(cluster int, entries [][]byte) (moved uint32, err error)
 	// Leads reports whether this process is the leader of a cluster.
 	Leads(cluster int) bool
 	// HandOver asks a cluster that this process leads to elect another process.
@@ -38,7 +42,11 @@ type StartEngine func(Config) (Engine, error)
 // ProposeTimeout is how long a transfer may take.
 const ProposeTimeout = 3 * time.Second
 
-const submitMethod = "/peers.Bank/Submit"
+// The first method makes an entry of the log for each transfer of a call, and the second one for all together.
+const (
+	submitMethod = "/peers.Bank/Submit"
+	packedMethod = "/peers.Bank/SubmitPacked"
+)
 
 // runNode runs one process until its standard input ends. It prints a line once it leads its own cluster and no other.
 // addresses has one address for the gRPC service of each process, and then those of Config.
@@ -75,15 +83,19 @@ func runNode(start StartEngine, process int, dir string, addresses []string) err
 
 // service takes the transfers of the cluster that this process leads.
 func service(engine Engine, cluster int) *grpc.ServiceDesc {
-	submit := func(_ any, _ context.Context, decode func(any) error, _ grpc.UnaryServerInterceptor) (any, error) {
-		var command wrapperspb.BytesValue
-		if err := decode(&command); err != nil {
-			return nil, err
+	method := func(name string, entrySize int) grpc.MethodDesc {
+		handle := func(_ any, _ context.Context, decode func(any) error, _ grpc.UnaryServerInterceptor) (any, error) {
+			var transfers wrapperspb.BytesValue
+			if err := decode(&transfers); err != nil {
+				return nil, err
+			}
+			moved, err := engine.Propose(cluster, slices.Collect(slices.Chunk(transfers.Value, entrySize)))
+			return wrapperspb.UInt32(moved), err
 		}
-		committed, err := engine.Propose(cluster, command.Value)
-		return wrapperspb.Bool(committed), err
+		return grpc.MethodDesc{MethodName: path.Base(name), Handler: handle}
 	}
-	return &grpc.ServiceDesc{ServiceName: "peers.Bank", Methods: []grpc.MethodDesc{{MethodName: "Submit", Handler: submit}}}
+	methods := []grpc.MethodDesc{method(submitMethod, transferSize), method(packedMethod, math.MaxInt32)}
+	return &grpc.ServiceDesc{ServiceName: "peers.Bank", Methods: methods}
 }
 
 // spreadLeaders gives every cluster that this process leads to the process with the cluster's number.

@@ -2,7 +2,7 @@
 package main
 
 import (
-	"context"
+	"errors"
 	"io"
 
 	"github.com/lni/dragonboat/v4"
@@ -59,11 +59,22 @@ func start(c common.Config) (common.Engine, error) {
 	return e, nil
 }
 
-func (e *engine) Propose(cluster int, command []byte) (bool, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), common.ProposeTimeout)
-	defer cancel()
-	result, err := e.host.SyncPropose(ctx, e.sessions[cluster], command)
-	return result.Value == moved, err
+func (e *engine) Propose(cluster int, entries [][]byte) (moved uint32, err error) {
+	requests := make([]*dragonboat.RequestState, len(entries))
+	for i, entry := range entries {
+		if requests[i], err = e.host.Propose(e.sessions[cluster], entry, common.ProposeTimeout); err != nil {
+			return 0, err
+		}
+	}
+	for _, request := range requests {
+		result := <-request.AppliedC()
+		if !result.Completed() {
+			return 0, errors.New("an entry was not committed")
+		}
+		moved += uint32(result.GetResult().Value)
+		request.Release()
+	}
+	return moved, nil
 }
 
 func (e *engine) Leads(cluster int) bool {
@@ -75,16 +86,12 @@ func (e *engine) HandOver(cluster, process int) {
 	_ = e.host.RequestLeaderTransfer(id(cluster), id(process)) // the caller tries again
 }
 
-// moved is the result of a transfer that has moved money.
-const moved = 1
+
 
 type stateMachine struct{ balances *common.Balances }
 
 func (m stateMachine) Update(entry statemachine.Entry) (statemachine.Result, error) {
-	if m.balances.Apply(entry.Cmd) {
-		return statemachine.Result{Value: moved}, nil
-	}
-	return statemachine.Result{}, nil
+	return statemachine.Result{Value: uint64(m.balances.Apply(entry.Cmd))}, nil
 }
 
 func (m stateMachine) Lookup(any) (any, error) { return m.balances.Total(), nil }

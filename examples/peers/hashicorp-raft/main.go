@@ -82,12 +82,18 @@ func (e *engine) server(cluster, process int) raft.Server {
 	return raft.Server{ID: raft.ServerID(strconv.Itoa(process)), Address: raft.ServerAddress(address)}
 }
 
-func (e *engine) Propose(cluster int, command []byte) (bool, error) {
-	future := e.replicas[cluster].Apply(command, common.ProposeTimeout)
-	if err := future.Error(); err != nil {
-		return false, err
+func (e *engine) Propose(cluster int, entries [][]byte) (moved uint32, err error) {
+	futures := make([]raft.ApplyFuture, len(entries))
+	for i, entry := range entries {
+		futures[i] = e.replicas[cluster].Apply(entry, common.ProposeTimeout)
 	}
-	return future.Response() == true, nil
+	for _, future := range futures {
+		if err := future.Error(); err != nil {
+			return 0, err
+		}
+		moved += future.Response().(uint32)
+	}
+	return moved, nil
 }
 
 func (e *engine) Leads(cluster int) bool { return e.replicas[cluster].State() == raft.Leader }

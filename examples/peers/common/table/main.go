@@ -16,16 +16,36 @@ import (
 	"peers/common"
 )
 
-// bank is a column of the table.
-type bank struct {
-	name, program string
-	args          []string
+// columns has the programs of the banks. The first is paxbank, which also measures the limit.
+var columns = []struct{ name, program string }{
+	{"reference server", "paxbank"},
+	{"hashicorp/raft with raft-wal", "peer-hashicorp-raft"},
+	{"dragonboat", "peer-dragonboat"},
 }
 
-var banks = []bank{
-	{"reference server", "paxbank", strings.Fields("bench --json --unary --inflight 1 --cross 0 --read 0")},
-	{"hashicorp/raft with raft-wal", "peer-hashicorp-raft", nil},
-	{"dragonboat", "peer-dragonboat", nil},
+// row is a load, with the flags that give it to paxbank and to the two other banks.
+type row struct {
+	name, reference, peers string
+	isBatched              bool
+}
+
+func rows() (all []row) {
+	for count := range strings.SplitSeq(*clients, ",") {
+		all = append(all, row{name: count, reference: "--unary --inflight 1 --clients " + count, peers: "--clients " + count})
+	}
+	const streamed, batched = "--clients 16 --inflight 256", "--clients 16 --batch 256"
+	return append(all,
+		row{"16 × 256, an entry for each transfer", streamed, batched, true},
+		row{"16 × 256, an entry for each batch", streamed, batched + " --packed", true})
+}
+
+// result is what a bank prints. Only paxbank has the floor: the rates of a gRPC server that answers at once.
+type result struct {
+	common.Result
+	Floor struct {
+		Calls    float64 `json:"unary_calls_per_s"`
+		Streamed float64 `json:"stream_transfers_per_s"`
+	} `json:"floor"`
 }
 
 var (
@@ -56,60 +76,66 @@ func printTable() error {
 	defer os.RemoveAll(dir)
 
 	fmt.Printf("Committed transfers a second. Runs for each figure: %d, of %s each.\n\n| clients |", *repeat, *duration)
-	for _, b := range banks {
-		fmt.Printf(" %s |", b.name)
+	for _, column := range columns {
+		fmt.Printf(" %s |", column.name)
 	}
-	fmt.Printf("\n|---|%s\n", strings.Repeat("---|", len(banks)))
-
-	for count := range strings.SplitSeq(*clients, ",") {
-		row, err := measureRow(count, dir)
+	fmt.Printf(" empty gRPC |\n|---|%s\n", strings.Repeat("---|", len(columns)+1))
+	for _, r := range rows() {
+		line, err := r.measure(dir)
 		if err != nil {
 			return err
 		}
-		fmt.Println(row)
+		fmt.Println(line)
 	}
 	return nil
 }
 
-// measureRow lets the banks take turns, so that a slow minute of the machine does not hit only one of them.
-func measureRow(clients, dir string) (string, error) {
-	rates := make([][]float64, len(banks))
+// measure lets the banks take turns, so that a slow minute of the machine does not hit only one of them.
+func (r row) measure(dir string) (string, error) {
+	rates, limits := make([][]float64, len(columns)), []float64{}
 	for range *repeat {
-		for i, b := range banks {
-			rate, err := b.measure(clients, dir)
-			if err != nil {
-				return "", fmt.Errorf("%s with %s clients: %w", b.name, clients, err)
+		for i, column := range columns {
+			flags := r.peers
+			if i == 0 {
+				flags = "bench --json --floor --cross 0 --read 0 " + r.reference
 			}
-			rates[i] = append(rates[i], rate)
+			measured, err := run(column.program, flags, dir)
+			if err != nil {
+				return "", fmt.Errorf("%s with the clients %s: %w", column.name, r.name, err)
+			}
+
+			rates[i] = append(rates[i], measured.CommittedPerSecond)
+			if i == 0 && r.isBatched {
+				limits = append(limits, measured.Floor.Streamed)
+			} else if i == 0 {
+				limits = append(limits, measured.Floor.Calls)
+			}
 		}
 	}
 
-	row := fmt.Sprintf("| %s |", clients)
-	for _, ofBank := range rates {
-		row += fmt.Sprintf(" %.0f |", median(ofBank))
+	line := fmt.Sprintf("| %s |", r.name)
+	for _, values := range append(rates, limits) {
+		line += fmt.Sprintf(" %.0f |", median(values))
 	}
-	return row, nil
+	return line, nil
 }
 
-func (b bank) measure(clients, dir string) (float64, error) {
-	load := []string{"--clients", clients, "--duration", *duration, "--warmup", *warmUp, "--results", dir}
-	cmd := exec.Command(filepath.Join(*bin, b.program), slices.Concat(b.args, load)...)
+func run(program, flags, dir string) (measured result, err error) {
+	args := append(strings.Fields(flags), "--duration", *duration, "--warmup", *warmUp, "--results", dir)
+	cmd := exec.Command(filepath.Join(*bin, program), args...)
 	var messages bytes.Buffer
 	cmd.Stderr = &messages
-
 	output, err := cmd.Output()
 	if err != nil {
-		return 0, fmt.Errorf("%w\n%s", err, &messages)
+		return measured, fmt.Errorf("%w\n%s", err, &messages)
 	}
 	for line := range strings.Lines(messages.String()) {
 		if strings.HasPrefix(line, "warning:") {
-			fmt.Fprintf(os.Stderr, "%s: %s", b.name, line)
+			fmt.Fprintf(os.Stderr, "%s: %s", program, line)
 		}
 	}
-
-	var result common.Result
-	err = json.Unmarshal(output, &result)
-	return result.CommittedPerSecond, err
+	err = json.Unmarshal(output, &measured)
+	return measured, err
 }
 
 func median(values []float64) float64 {
