@@ -5,9 +5,10 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/bench/cost"
 	"paxbank/client/bench/workload"

@@ -3,9 +3,10 @@ package bench
 import (
 	"os"
 	"os/exec"
-	"regexp"
 	"runtime"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/support/textfmt"
 )

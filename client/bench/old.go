@@ -2,8 +2,9 @@ package bench
 
 import (
 	"cmp"
-	"regexp"
 	"strconv"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/bench/workload"
 	"paxbank/client/support/textfmt"

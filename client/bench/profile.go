@@ -10,11 +10,12 @@ import (
 	"net/http/pprof"
 	"os"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"slices"
 	"sync"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/nodes/launch"
 	"paxbank/client/support/userfile"

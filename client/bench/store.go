@@ -5,8 +5,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // Baselines are the benchmarks that --save has kept, each in a directory with its name.

@@ -5,9 +5,10 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"regexp"
 	"runtime/debug"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"github.com/alecthomas/kong"
 

@@ -3,9 +3,10 @@ package cli
 import (
 	"fmt"
 	"os"
-	"regexp"
 	"sync"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 
 	"golang.org/x/term"
 

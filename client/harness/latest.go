@@ -3,9 +3,10 @@ package harness
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // This file keeps results/NAME/latest, which stands for the newest run beside it. It is a link if the user can

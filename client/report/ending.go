@@ -3,8 +3,9 @@ package report
 import (
 	"fmt"
 	"html/template"
-	"regexp"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/judge/result"
 	"paxbank/client/record"

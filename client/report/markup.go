@@ -2,7 +2,8 @@ package report
 
 import (
 	"html/template"
-	"regexp"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 var quoted = regexp.MustCompile("`([^`\n]+)`")

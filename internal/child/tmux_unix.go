@@ -6,10 +6,11 @@ import (
 	"context"
 	"os"
 	"os/exec"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // One tmux server has all sessions of a user, and the first command that needs it starts it. If that command is a

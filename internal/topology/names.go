@@ -2,10 +2,11 @@ package topology
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // nodeNamePattern matches the names of nodes and clusters. They are used as names of

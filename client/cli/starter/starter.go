@@ -16,9 +16,10 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/docs/reference"
 )

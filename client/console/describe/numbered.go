@@ -3,10 +3,11 @@ package describe
 import (
 	"fmt"
 	"os/exec"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/console/transcript"
 	"paxbank/client/support/escape"

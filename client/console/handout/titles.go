@@ -1,8 +1,9 @@
 package handout
 
 import (
-	"regexp"
 	"slices"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/input/table"
 )

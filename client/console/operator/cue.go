@@ -1,8 +1,9 @@
 package operator
 
 import (
-	"regexp"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/console/transcript"
 )

@@ -3,8 +3,9 @@ package operator
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/record"
 	"paxbank/client/support/sandbox"

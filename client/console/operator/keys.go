@@ -1,9 +1,10 @@
 package operator
 
 import (
-	"regexp"
 	"strings"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // keyGap is the time between two keys that are no text. A menu changes the terminal's mode for each one, which drops

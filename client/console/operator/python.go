@@ -8,11 +8,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/console/supervisor"
 )

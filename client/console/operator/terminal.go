@@ -2,10 +2,11 @@ package operator
 
 import (
 	"bytes"
-	"regexp"
 	"strings"
 	"sync"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/console/emulator"
 	"paxbank/client/console/transcript"

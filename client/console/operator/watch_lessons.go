@@ -3,10 +3,11 @@ package operator
 import (
 	"cmp"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/console/transcript"
 	"paxbank/client/support/lists"

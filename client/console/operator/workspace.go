@@ -9,9 +9,10 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/console/handout"
 	"paxbank/client/console/supervisor"

@@ -2,8 +2,9 @@ package recipe
 
 import (
 	"path"
-	"regexp"
 	"slices"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 var (

@@ -2,8 +2,9 @@ package recipe
 
 import (
 	"path"
-	"regexp"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 var (

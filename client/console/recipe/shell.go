@@ -3,9 +3,10 @@ package recipe
 import (
 	"cmp"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // maxSettings is far above the number of exports in a README.

@@ -2,9 +2,10 @@ package recipe
 
 import (
 	"path"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // language says how entry points look, and how one file names another.

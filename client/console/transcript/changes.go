@@ -1,10 +1,11 @@
 package transcript
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // After a failed calibration, this file suggests changes of one field. Some only read the same output in another way

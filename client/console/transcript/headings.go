@@ -2,10 +2,11 @@ package transcript
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // This file finds where the sets of a saved output begin, from the lines that name them.

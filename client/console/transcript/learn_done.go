@@ -1,9 +1,10 @@
 package transcript
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/input/outcome"
 )

@@ -1,9 +1,10 @@
 package transcript
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // This file tells the main menu from questions at the start, and the keys of submenus from arguments:

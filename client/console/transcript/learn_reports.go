@@ -1,9 +1,10 @@
 package transcript
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // This file finds what a recording shows besides balances: new views, as in "NEW-VIEW <3, n2>", and the speed that the

@@ -3,9 +3,10 @@ package transcript
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // maxPrompts is the number of lines in a saved output that are tried as prompts.

@@ -1,9 +1,10 @@
 package transcript
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // mentionsSet matches a question about a set in any wording, such as "Name the set of transactions to run :".

@@ -1,6 +1,6 @@
 package transcript
 
-import "regexp"
+import "paxbank/internal/lazy/regexp"
 
 // The words of questions and commands hint at what these are for. They only order the proposals and name the commands of
 // `type`. A trial run decides.

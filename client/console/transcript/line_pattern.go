@@ -1,10 +1,11 @@
 package transcript
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // A line pattern is the way in which a balance was printed: the words around it, and the separators in the number. Names,

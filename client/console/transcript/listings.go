@@ -1,7 +1,7 @@
 package transcript
 
 import (
-	"regexp"
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/record"
 )

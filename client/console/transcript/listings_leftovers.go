@@ -2,10 +2,11 @@ package transcript
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // An item that a listing lacks is unchanged only if all of the listing was understood. Such an item gets a line pattern too,

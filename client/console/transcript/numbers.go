@@ -1,9 +1,10 @@
 package transcript
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // A number is always read with all that belongs to it. So 8.5, 8k and 1,000 are never taken for the balances 8 and 1.

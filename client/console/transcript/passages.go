@@ -1,8 +1,9 @@
 package transcript
 
 import (
-	"regexp"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // A pattern with a line break reads a message of several lines. So it is given each line with those after it.

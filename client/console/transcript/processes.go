@@ -2,11 +2,12 @@ package transcript
 
 import (
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 
 	"go.yaml.in/yaml/v4"
 

@@ -1,8 +1,9 @@
 package transcript
 
 import (
-	"regexp"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // partReader goes through the rows of one part. It reads each by the pattern `balance` if the description has one, and

@@ -2,10 +2,11 @@ package transcript
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/input/testset"
 	"paxbank/client/record"

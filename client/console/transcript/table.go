@@ -2,10 +2,11 @@ package transcript
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // table is a table of balances. Its columns of balances are named after nodes, after items, or "Balance":

@@ -2,8 +2,9 @@ package transcript
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 var (

@@ -1,9 +1,10 @@
 package transcript
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // Protobuf's text format leaves out a field that is 0. So here the first answer says that n1 has 0, which can be told

@@ -2,9 +2,10 @@ package shrink
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/result"

@@ -6,7 +6,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/grade/deps"
 	"paxbank/client/support/sandbox"

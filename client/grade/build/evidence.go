@@ -5,11 +5,12 @@ import (
 	"cmp"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"paxbank/internal/lazy/regexp"
 
 	"mvdan.cc/sh/v3/syntax"
 )

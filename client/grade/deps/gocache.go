@@ -6,10 +6,11 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // Go's build cache (cmd/go/internal/cache) has a one-line entry ACTION-a for each result, which names its

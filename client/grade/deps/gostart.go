@@ -4,8 +4,9 @@ import (
 	"context"
 	"os/exec"
 	"path"
-	"regexp"
 	"slices"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/support/sandbox"
 )

@@ -2,9 +2,10 @@ package deps
 
 import (
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/grade/deps/downloadproxy"
 )

@@ -7,9 +7,10 @@ import (
 	"fmt"
 	"os/exec"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // installsForNode matches a build that fills node_modules. If that were done before it, the install scripts of the

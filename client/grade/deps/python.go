@@ -3,9 +3,10 @@ package deps
 import (
 	"context"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"github.com/BurntSushi/toml"
 

@@ -5,10 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/grade/deps/downloadproxy"
 )

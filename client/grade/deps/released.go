@@ -13,10 +13,11 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/grade/deps/downloadproxy"
 )

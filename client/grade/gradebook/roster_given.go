@@ -3,9 +3,10 @@ package gradebook
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"github.com/gocarina/gocsv"
 

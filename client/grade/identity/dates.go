@@ -2,9 +2,10 @@ package identity
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // months has the beginnings of each month's name in English, French, Spanish, Portuguese, Italian, German,

@@ -1,8 +1,9 @@
 package identity
 
 import (
-	"regexp"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // formerNames are the patterns by which release 0.3.0 named submissions. Their groups, joined, are the names

@@ -3,10 +3,11 @@ package identity
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 
 	"go.yaml.in/yaml/v4"
 

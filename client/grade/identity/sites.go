@@ -1,9 +1,10 @@
 package identity
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // Reading is what the name of a file or folder in a download means.

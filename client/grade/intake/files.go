@@ -11,10 +11,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/grade/disk"
 	"paxbank/client/grade/score"

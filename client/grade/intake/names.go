@@ -1,11 +1,12 @@
 package intake
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"paxbank/internal/lazy/regexp"
 
 	"golang.org/x/text/encoding/charmap"
 

@@ -1,9 +1,10 @@
 package roster
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/grade/identity"
 )

@@ -1,10 +1,11 @@
 package roster
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/grade/identity"
 )

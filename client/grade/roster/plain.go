@@ -3,9 +3,10 @@ package roster
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // plainNames is what the names that fit no site have in common.

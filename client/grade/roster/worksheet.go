@@ -1,9 +1,10 @@
 package roster
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // worksheet has the columns that only Moodle's grading worksheet has. One that is missing is -1. In another language

@@ -3,9 +3,10 @@ package suite
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"go.yaml.in/yaml/v4"
 

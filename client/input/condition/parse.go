@@ -5,10 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/table"

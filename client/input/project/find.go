@@ -7,8 +7,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // nearName matches what editors, browsers and habit make of the name.

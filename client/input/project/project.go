@@ -15,10 +15,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"go.yaml.in/yaml/v4"
 

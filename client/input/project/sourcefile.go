@@ -1,6 +1,6 @@
 package project
 
-import "regexp"
+import "paxbank/internal/lazy/regexp"
 
 var (
 	code  = regexp.MustCompile(`(?i)\.(go|py|java|kt|scala|[cm]?js|ts|rs|c|cc|cpp|cs|rb|exs?|erl|hs|ml|sh|jar)$`)

@@ -3,10 +3,11 @@ package setting
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // The results of a test set depend on its bank. So `expect --update` records it in a comment:

@@ -1,9 +1,10 @@
 package table
 
 import (
-	"regexp"
 	"strings"
 	"unicode/utf8"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // Cell is a cell of a row with the position of its text in the file.

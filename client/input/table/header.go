@@ -1,10 +1,11 @@
 package table
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"github.com/gocarina/gocsv"
 )

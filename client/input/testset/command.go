@@ -2,9 +2,10 @@ package testset
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/input/table"
 	"paxbank/internal/topology"

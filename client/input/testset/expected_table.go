@@ -2,9 +2,10 @@ package testset
 
 import (
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/input/condition"
 	"paxbank/client/input/rowkind"

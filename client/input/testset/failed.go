@@ -2,8 +2,9 @@ package testset
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/internal/topology"
 )

@@ -3,10 +3,11 @@ package testset
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/support/textfmt"
 )

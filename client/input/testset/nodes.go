@@ -1,10 +1,11 @@
 package testset
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/input/table"
 	"paxbank/internal/topology"

@@ -1,9 +1,10 @@
 package testset
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/internal/topology"
 )

@@ -1,10 +1,11 @@
 package testset
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/input/table"
 )

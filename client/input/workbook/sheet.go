@@ -2,11 +2,12 @@ package workbook
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/support/textfmt"
 )

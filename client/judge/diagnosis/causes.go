@@ -1,8 +1,9 @@
 package diagnosis
 
 import (
-	"regexp"
 	"slices"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/judge/examine"
 	"paxbank/client/judge/finding"

@@ -2,8 +2,9 @@ package diagnosis
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/judge/indexed"

@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/internal/topology"
 )

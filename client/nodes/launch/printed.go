@@ -2,9 +2,10 @@ package launch
 
 import (
 	"math"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/support/crashlog"
 )

@@ -4,9 +4,10 @@ import (
 	"maps"
 	"math"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"

@@ -1,8 +1,9 @@
 package rpc
 
 import (
-	"regexp"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"

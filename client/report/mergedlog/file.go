@@ -8,11 +8,12 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/support/escape"
 	"paxbank/client/support/textfmt"

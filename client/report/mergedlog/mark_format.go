@@ -1,9 +1,10 @@
 package mergedlog
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/input/testset"
 	"paxbank/client/record"

@@ -1,10 +1,11 @@
 package mergedlog
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // relevance says what a line has to do with the blamed requests, the closest first.

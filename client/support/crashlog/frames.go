@@ -1,8 +1,9 @@
 package crashlog
 
 import (
-	"regexp"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/support/textfmt"
 )

@@ -2,9 +2,10 @@ package crashlog
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 var (

@@ -2,8 +2,9 @@ package crashlog
 
 import (
 	"iter"
-	"regexp"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/support/escape"
 )

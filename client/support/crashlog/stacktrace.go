@@ -2,9 +2,10 @@ package crashlog
 
 import (
 	"iter"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/support/textfmt"
 )

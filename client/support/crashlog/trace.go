@@ -1,9 +1,10 @@
 package crashlog
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // Trace is what a runtime has printed about the place of an exception.

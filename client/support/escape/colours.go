@@ -1,8 +1,9 @@
 package escape
 
 import (
-	"regexp"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // sequence matches the colours, movements and titles of a terminal. In tmux and on the Linux console, `tput sgr0`

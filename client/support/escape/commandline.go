@@ -1,9 +1,10 @@
 package escape
 
 import (
-	"regexp"
 	"runtime"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // Words that no shell interprets. PowerShell does interpret {id}, and every path on Windows has

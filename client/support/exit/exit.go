@@ -4,8 +4,9 @@ package exit
 
 import (
 	"errors"
-	"regexp"
 	"slices"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // kills are the signals that people and systems send to end a process, also as a shell reports them. No crash and no

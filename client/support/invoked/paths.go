@@ -3,7 +3,8 @@ package invoked
 import (
 	"os"
 	"path/filepath"
-	"regexp"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // FromHere returns arguments that still work in the working directory, but do not name it: a path inside of it begins

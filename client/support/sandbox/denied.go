@@ -1,9 +1,10 @@
 package sandbox
 
 import (
-	"regexp"
 	"strings"
 	"syscall"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // This file lists the system calls that a sandbox denies whatever their arguments are. The sandbox makes its

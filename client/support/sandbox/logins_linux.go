@@ -4,8 +4,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // loginFiles are where Maven, npm and pip keep the settings of a whole machine, below the top of an installation.

@@ -6,11 +6,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"syscall"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/internal/ports"
 )

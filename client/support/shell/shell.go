@@ -3,10 +3,11 @@ package shell
 import (
 	"maps"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"mvdan.cc/sh/v3/syntax"
 )

@@ -86,8 +86,6 @@ func (e *engine) HandOver(cluster, process int) {
 	_ = e.host.RequestLeaderTransfer(id(cluster), id(process)) // the caller tries again
 }
 
-
-
 type stateMachine struct{ balances *common.Balances }
 
 func (m stateMachine) Update(entry statemachine.Entry) (statemachine.Result, error) {

@@ -11,8 +11,9 @@ import (
 	"hash"
 	"io"
 	"os"
-	"regexp"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"golang.org/x/mod/modfile"
 )

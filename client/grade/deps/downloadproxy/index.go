@@ -11,8 +11,9 @@ import (
 	"io"
 	"net/url"
 	"path"
-	"regexp"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"golang.org/x/net/html"
 )

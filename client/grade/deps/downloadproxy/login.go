@@ -7,12 +7,13 @@ import (
 	"html"
 	"io"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // A mirror may repeat a login in what it sends. Two rules keep it from builds, logs and the store: a URL loses

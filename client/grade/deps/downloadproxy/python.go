@@ -5,9 +5,10 @@ import (
 	"net/url"
 	"os"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // Builds take every mirror for PyPI, and ask it for things that few mirrors have: Poetry for JSON and for single

@@ -2,10 +2,11 @@ package xlsx
 
 import (
 	"errors"
-	"regexp"
 	"slices"
 	"strconv"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 
 	"github.com/xuri/excelize/v2"
 )

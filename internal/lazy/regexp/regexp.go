@@ -1,0 +1,115 @@
+// Package regexp is the part of the standard library's package that paxbank uses, with patterns that are compiled at their
+// first use. paxbank has hundreds in package variables, and a command needs few of them.
+package regexp
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"sync"
+)
+
+// Regexp is a pattern.
+type Regexp struct {
+	source   string
+	compiled func() *regexp.Regexp
+}
+
+// inTest makes a test program find every pattern that is wrong, whether it uses it or not.
+var inTest = strings.HasSuffix(os.Args[0], ".test")
+
+// MustCompile returns a pattern that panics at its first use if it is wrong.
+func MustCompile(source string) *Regexp {
+	re := &Regexp{source, sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(source) })}
+	if inTest {
+		re.compiled()
+	}
+	return re
+}
+
+// Compile compiles a pattern at once.
+func Compile(source string) (*Regexp, error) {
+	compiled, err := regexp.Compile(source)
+	if err != nil {
+		return nil, err
+	}
+	return &Regexp{source, func() *regexp.Regexp { return compiled }}, nil
+}
+
+// The rest is as in the standard library.
+
+func QuoteMeta(s string) string { return regexp.QuoteMeta(s) }
+
+func MatchString(source, s string) (bool, error) { return regexp.MatchString(source, s) }
+
+func (re *Regexp) String() string { return re.source }
+
+func (re *Regexp) Match(b []byte) bool { return re.compiled().Match(b) }
+
+func (re *Regexp) MatchString(s string) bool { return re.compiled().MatchString(s) }
+
+func (re *Regexp) FindString(s string) string { return re.compiled().FindString(s) }
+
+func (re *Regexp) FindStringIndex(s string) []int { return re.compiled().FindStringIndex(s) }
+
+func (re *Regexp) FindStringSubmatch(s string) []string { return re.compiled().FindStringSubmatch(s) }
+
+func (re *Regexp) FindStringSubmatchIndex(s string) []int {
+	return re.compiled().FindStringSubmatchIndex(s)
+}
+
+func (re *Regexp) FindAllString(s string, n int) []string { return re.compiled().FindAllString(s, n) }
+
+func (re *Regexp) FindAllStringIndex(s string, n int) [][]int {
+	return re.compiled().FindAllStringIndex(s, n)
+}
+
+func (re *Regexp) FindAllStringSubmatch(s string, n int) [][]string {
+	return re.compiled().FindAllStringSubmatch(s, n)
+}
+
+func (re *Regexp) FindAllStringSubmatchIndex(s string, n int) [][]int {
+	return re.compiled().FindAllStringSubmatchIndex(s, n)
+}
+
+func (re *Regexp) Find(b []byte) []byte { return re.compiled().Find(b) }
+
+func (re *Regexp) FindSubmatch(b []byte) [][]byte { return re.compiled().FindSubmatch(b) }
+
+func (re *Regexp) FindAll(b []byte, n int) [][]byte { return re.compiled().FindAll(b, n) }
+
+func (re *Regexp) FindAllIndex(b []byte, n int) [][]int { return re.compiled().FindAllIndex(b, n) }
+
+func (re *Regexp) FindAllSubmatch(b []byte, n int) [][][]byte {
+	return re.compiled().FindAllSubmatch(b, n)
+}
+
+func (re *Regexp) ReplaceAll(b, with []byte) []byte { return re.compiled().ReplaceAll(b, with) }
+
+func (re *Regexp) ReplaceAllFunc(b []byte, with func([]byte) []byte) []byte {
+	return re.compiled().ReplaceAllFunc(b, with)
+}
+
+func (re *Regexp) ReplaceAllString(s, with string) string {
+	return re.compiled().ReplaceAllString(s, with)
+}
+
+func (re *Regexp) ReplaceAllLiteralString(s, with string) string {
+	return re.compiled().ReplaceAllLiteralString(s, with)
+}
+
+func (re *Regexp) ReplaceAllStringFunc(s string, with func(string) string) string {
+	return re.compiled().ReplaceAllStringFunc(s, with)
+}
+
+func (re *Regexp) ExpandString(dst []byte, template, s string, match []int) []byte {
+	return re.compiled().ExpandString(dst, template, s, match)
+}
+
+func (re *Regexp) Split(s string, n int) []string { return re.compiled().Split(s, n) }
+
+func (re *Regexp) NumSubexp() int { return re.compiled().NumSubexp() }
+
+func (re *Regexp) SubexpIndex(name string) int { return re.compiled().SubexpIndex(name) }
+
+func (re *Regexp) SubexpNames() []string { return re.compiled().SubexpNames() }
