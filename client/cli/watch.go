@@ -13,6 +13,7 @@ import (
 	"paxbank/client/report"
 	"paxbank/client/support/shell"
 	"paxbank/client/support/textfmt"
+	"paxbank/client/support/userfile"
 )
 
 // watchFlag is the flag of client run that repeats it after every change.
@@ -75,15 +76,43 @@ func (c *runCommand) watchedRound(ctx context.Context, d *cli) error {
 func (c *runCommand) watchedRun(ctx context.Context, d *cli) error {
 	one := *c
 	one.Results = filepath.Join(c.Results, watchDir)
-	for _, f := range testFiles(c.TestSets) {
-		if err := removeRuns(d, one.Results, f.folder); err != nil {
-			return usage("results of the previous run: %w", err)
-		}
+	release, err := one.replaceRuns(d)
+	if err != nil {
+		return usage("results of the previous run: %w", err)
 	}
+	defer release()
 	if _, err := one.run(d); err != nil && ctx.Err() == nil {
 		printError(d.stderr, err)
 	}
 	return nil
+}
+
+// replaceRuns removes the earlier runs of the test sets, unless another watch is running. Until release is called, no
+// other watch removes any.
+func (c *runCommand) replaceRuns(d *cli) (release func(), err error) {
+	if err := os.MkdirAll(c.Results, 0o755); err != nil {
+		return nil, err
+	}
+	inUse, err := os.OpenFile(filepath.Join(c.Results, ".lock"), os.O_CREATE|os.O_RDWR, 0o666)
+	if err != nil {
+		return nil, err
+	}
+	release = func() {
+		userfile.Unlock(inUse)
+		inUse.Close()
+	}
+
+	if isTaken, _ := userfile.Lock(inUse); !isTaken { // a file system may have no locks
+		for _, f := range testFiles(c.TestSets) {
+			if err := removeRuns(d, c.Results, f.folder); err != nil {
+				release()
+				return nil, err
+			}
+		}
+		userfile.Unlock(inUse)
+	}
+	_ = userfile.Share(inUse)
+	return release, nil
 }
 
 // removeRuns removes the watched runs of a test set. What a person has added or changed there is kept.

@@ -10,8 +10,9 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
+
+	"paxbank/internal/clock"
 )
 
 // errChanged is the cause of the end of a run that a change has made obsolete.
@@ -32,7 +33,10 @@ type Watcher struct {
 }
 
 const (
-	watchInterval = 300 * time.Millisecond
+	watchInterval = 150 * time.Millisecond
+	// restPerScan is how many times longer than a scan the pause after it is at least, so that a large tree takes little
+	// processor time.
+	restPerScan = 30
 	// maxHashed is the size up to which the content of a file is compared. Builds often
 	// write files again that have not changed.
 	maxHashed = 4 << 20
@@ -61,18 +65,14 @@ func (w *Watcher) Loop(ctx context.Context, run func(ctx context.Context, change
 // but not a build: some builds write source files. files is the state that the run began
 // with, and is replaced by the new one.
 func (w *Watcher) await(ctx context.Context, files *map[string]stamp, cancel context.CancelCauseFunc) string {
-	ticker := time.NewTicker(watchInterval)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return ""
-		case <-ticker.C:
-		}
+	for pause := watchInterval; clock.Sleep(ctx, pause) == nil; {
 		if w.Building() {
 			continue
 		}
+		began := time.Now()
 		next := w.scan(*files)
+		pause = max(watchInterval, restPerScan*time.Since(began))
+
 		path := difference(*files, next)
 		if path == "" {
 			continue
@@ -81,11 +81,12 @@ func (w *Watcher) await(ctx context.Context, files *map[string]stamp, cancel con
 		// Other files may follow, as after git checkout.
 		for difference(*files, next) != "" && ctx.Err() == nil {
 			*files = next
-			<-ticker.C
+			_ = clock.Sleep(ctx, watchInterval) // the loop looks at ctx
 			next = w.scan(next)
 		}
 		return path
 	}
+	return ""
 }
 
 // stamp identifies a version of a file.
@@ -136,49 +137,6 @@ func (w *Watcher) scan(previous map[string]stamp) map[string]stamp {
 			add(filepath.Clean(path), info)
 		}
 	}
-	root := filepath.Clean(w.Dir)
-	results, _ := os.Stat(w.Skip) // nil before the first run
-	_ = filepath.WalkDir(root, func(path string, e fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return nil // it was just removed
-		case e.IsDir():
-			if path == root {
-				return nil
-			}
-			info, err := e.Info()
-			if err != nil || strings.HasPrefix(e.Name(), ".") || slices.Contains(outputDirs, e.Name()) || os.SameFile(info, results) {
-				return fs.SkipDir
-			}
-		case e.Type().IsRegular() && isSource(e.Name()):
-			if info, err := e.Info(); err == nil {
-				add(path, info)
-			}
-		}
-		return nil
-	})
+	w.walk(add)
 	return files
-}
-
-// outputDirs are directories of builds and libraries.
-var outputDirs = []string{"node_modules", "vendor", "target", "build", "dist", "out", "bin", "obj", "venv", "__pycache__", "_build", "deps"}
-
-// sources are the extensions of files that a bank is built from. Other files may be
-// written by the build or by the nodes.
-var sources = strings.Fields(`
-	.go .mod .java .kt .kts .scala .sbt .clj .groovy .gradle .xml .properties .py .js .mjs .cjs .jsx .ts .mts .cts .tsx
-	.c .h .cc .cpp .cxx .hh .hpp .hxx .inl .cmake .rs .toml .cs .csproj .fs .fsproj .vb .swift .m .mm .rb .php .pl .pm .lua .jl .r
-	.ex .exs .erl .hrl .hs .cabal .ml .mli .nim .zig .d .dart .cr .v .odin .sh .bash .proto .yaml .yml .mk`)
-
-// sourceNames are such files without an extension, or with one that has other uses.
-var sourceNames = []string{"Makefile", "makefile", "GNUmakefile", "CMakeLists.txt", "Dockerfile", "Rakefile", "Gemfile", "justfile", "Justfile",
-	"package.json", "tsconfig.json", "requirements.txt", "BUILD", "WORKSPACE"}
-
-// isSource reports whether a file is watched because of its name. Temporary files of
-// editors are not.
-func isSource(name string) bool {
-	if strings.HasPrefix(name, ".") || strings.HasPrefix(name, "#") || strings.HasSuffix(name, "~") {
-		return false
-	}
-	return slices.Contains(sourceNames, name) || slices.Contains(sources, strings.ToLower(filepath.Ext(name)))
 }

@@ -5,7 +5,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
+
+	"paxbank/internal/testenv"
 )
 
 // The results of a run are no change, however their directory is named: PAXBANK_RESULTS is
@@ -25,6 +28,34 @@ func TestWatchIgnoresResults(t *testing.T) {
 		w := Watcher{Skip: results}
 		if got := slices.Sorted(maps.Keys(w.scan(nil))); !slices.Equal(got, []string{"node.go"}) {
 			t.Errorf("--results %s: watched %q, want node.go alone", results, got)
+		}
+	}
+}
+
+func TestWhatIsWatched(t *testing.T) {
+	for rules, want := range map[string]string{
+		"": "gen/a.go lib/linked/b.go lib/one.go paxbank.yaml src/bin/node.rs",
+		"# output\r\n/build/\r\ngen\r\n*.yaml\r\n": "bin/node.js lib/linked/b.go lib/one.go paxbank.yaml src/bin/node.rs",
+	} {
+		dir, outside := t.TempDir(), t.TempDir()
+		t.Chdir(dir)
+		files := map[string]string{"lib/.gitignore": "*_gen.go"}
+		for name := range strings.FieldsSeq("src/bin/node.rs bin/node.js build/a.go gen/a.go lib/x_gen.go paxbank.yaml dbg/CMakeCache.txt dbg/a.c node_modules/a.js") {
+			files[name] = "x"
+		}
+		if rules != "" {
+			files[".gitignore"] = rules
+		}
+		testenv.WriteFiles(t, dir, files)
+		testenv.WriteFiles(t, outside, map[string]string{"b.go": "x"})
+		for link, target := range map[string]string{"lib/linked": outside, "lib/one.go": filepath.Join(outside, "b.go"), "lib/circle": dir} {
+			if err := os.Symlink(target, link); err != nil {
+				testenv.Unsupported(t, err)
+			}
+		}
+
+		if got := filepath.ToSlash(strings.Join(slices.Sorted(maps.Keys(new(Watcher).scan(nil))), " ")); got != want {
+			t.Errorf("with the rules %q: %s, want %s", rules, got, want)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"paxbank/client/grade/disk"
+	"paxbank/client/support/userfile"
 )
 
 // BusyError reports that another process is grading the same class.
@@ -25,7 +26,7 @@ func Lock(dir string) (*os.File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the class directory %s cannot be used: %w", dir, disk.Reason(err))
 	}
-	switch taken, err := lockFile(f); {
+	switch taken, err := userfile.Lock(f); {
 	case taken:
 		f.Close()
 		return nil, &BusyError{dir}
@@ -39,7 +40,7 @@ func Lock(dir string) (*os.File, error) {
 // Unlock releases the class. Closing the file is not sufficient: a process that is being
 // started at this moment has a copy of its descriptor, and with it the lock.
 func Unlock(f *os.File) {
-	unlockFile(f)
+	userfile.Unlock(f)
 	f.Close()
 }
 
