@@ -53,7 +53,7 @@ async def main():
     logging.getLogger("grpc._cython.cygrpc").addFilter(worth_logging)
     if hasattr(signal, "SIGQUIT"):  # with it, paxbank asks where a node hangs
         signal.signal(signal.SIGQUIT, print_tasks)
-        faulthandler.register(signal.SIGQUIT, chain=True)
+        faulthandler.register(signal.SIGQUIT, chain=True, max_threads=100_000)
     node = Node(args.id, args.data)
     # By default, gRPC cancels calls at random once 1,000 are waiting. paxbank keeps thousands in flight.
     server = grpc.aio.server(options=[

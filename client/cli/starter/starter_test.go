@@ -245,10 +245,10 @@ func debianJava(t *testing.T, dir string) {
 		}
 	}
 	if out, code := command(t, dir, "sh", "-ec", `
-		mkdir -p target/generated target/classes
+		mkdir -p target/generated target/quick/classes
 		protoc -I proto --java_out=target/generated --plugin=protoc-gen-grpc-java=/usr/bin/grpc_java_plugin \
 			--grpc-java_out=target/generated proto/*/*.proto proto/*/*/*.proto
-		javac -nowarn -proc:none -d target/classes -cp '`+libraries+`' $(find src target/generated -name '*.java')`); code != 0 {
+		javac -nowarn -proc:none -d target/quick/classes -cp '`+libraries+`' $(find src target/generated -name '*.java')`); code != 0 {
 		t.Fatal(out)
 	}
 	own, err := os.ReadFile(filepath.Join(dir, "paxbank.yaml"))
