@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"time"
 
@@ -100,7 +101,7 @@ func (c *doctorCommand) options(d *cli) (o doctor.Options, err error) {
 		return o, err
 	}
 	o.Command, o.WorkDir, o.Attach, o.Access = impl.Command, impl.WorkDir, impl.Attach, impl.Access
-	o.Steps, o.Program = stepsDir(), invoked.Command()
+	o.Steps, o.Program, o.Flags = stepsDir(), invoked.Command(), d.args[slices.Index(d.args, "doctor")+1:]
 	o.Progress, o.Processes = ticking(progressTo(d.stderr)), d.setProcesses
 	o.Facts = d.facts()
 	o.Notice = func(text string) {

@@ -89,12 +89,10 @@ func (n *scriptedNodes) ProcessorTime() time.Duration {
 	return time.Since(n.run.began) * time.Duration(n.run.script.number("percent of a processor for each copy", 0)) / 100
 }
 
-func (n *scriptedNodes) Stacks(_ context.Context, ids []string) map[string][]crashlog.Stack {
+func (n *scriptedNodes) Stacks(_ context.Context, ids []string) map[string]crashlog.Dump {
 	n.log("print the stacks of %v", ids)
-	return map[string][]crashlog.Stack{"n1": {{Count: 1, Frames: []string{"node.go:7 Submit"}}}}
+	return map[string]crashlog.Dump{"n1": {Stacks: []crashlog.Stack{{Count: 1, Frames: []string{"node.go:7 Submit"}}}}}
 }
-
-func (n *scriptedNodes) Dumped() []string { return []string{"n1"} }
 
 // stall lets a set take its time without progress, and reports that as the runner does.
 func (n *scriptedNodes) stall(ctx context.Context, set int, takes time.Duration, isSlow bool) {

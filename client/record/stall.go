@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/support/crashlog"
 	"paxbank/client/support/textfmt"
 )
 
@@ -112,6 +113,8 @@ type StalledNode struct {
 	// HasNoOwnStack says that it has printed its stacks, and none is in the student's files.
 	Stacks        []Stack `json:"stacks,omitzero"`
 	HasNoOwnStack bool    `json:"has_no_own_stack,omitzero"`
+	// StacksLack is what its stacks are known not to show.
+	StacksLack crashlog.Lack `json:"stacks_lack,omitzero"`
 }
 
 // HasStatus reports whether the node has answered Status.

@@ -25,13 +25,16 @@ type statementSize struct {
 	rows, notes int
 	// evidence also prints the line below the cause if the statement repeats it.
 	evidence bool
+	// facts also prints those of a stall.
+	facts bool
 }
 
 // statementSizes are tried in this order, until the end of the run fits on the screen. The last has no room for the
 // statement, which then stands above the verdict.
 var statementSizes = []statementSize{
-	{10, 4, true}, {10, 2, true}, {10, 2, false}, {10, 1, false}, {8, 1, false}, {6, 1, false}, {4, 1, false},
-	{0, 0, true},
+	{10, 4, true, true}, {10, 2, true, true}, {10, 2, false, true}, {10, 1, false, true}, {8, 1, false, true},
+	{6, 1, false, true}, {4, 1, false, true}, {10, 2, true, false}, {6, 1, false, false}, {4, 1, false, false},
+	{0, 0, true, true},
 }
 
 // Advise prints the last lines of a run. After a failure they say, without the lines above, what went wrong, where, and
@@ -49,11 +52,15 @@ func (s *Screen) fittedAdvice(run *record.Run, rv *result.RunVerdict, repeat fun
 	var text strings.Builder
 	var size statementSize
 	for _, size = range statementSizes {
+		if !size.facts && needsItsStall(run, rv) {
+			continue
+		}
 		text.Reset()
 		draft := *s
 		draft.w = Fit(&text, columns)
 		draft.firstMistake(run, rv, repeat, size)
 		draft.interruptedSet(run, rv)
+		draft.despitePasses(run, rv)
 		draft.explore(run, rv)
 		draft.printf("Report: %s\n", file)
 
@@ -115,9 +122,9 @@ func (s *Screen) firstMistake(run *record.Run, rv *result.RunVerdict, repeat fun
 		s.causeAboveStatement(v)
 	}
 	s.deadlineHint(set, v)
-	s.hang("What paxbank saw: ", set, v, stackLines)
-	s.leftOut(set)
 	s.clearestStatement(v, size)
+	s.factsBelowExplanation(set, v, size)
+	s.leftOut(set)
 	if mistakes := mistakesOf(rv.Sets, i); mistakes != nil {
 		s.alsoIn(mistakes[0])
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"paxbank/client/record"
+	"paxbank/client/support/crashlog"
 	"paxbank/client/support/lists"
 	"paxbank/client/support/textfmt"
 )
@@ -35,12 +36,38 @@ func (p *printer) stacks(facts *record.Stall, room int) {
 		lines = append(lines, p.stacksOf(nodes, share)...)
 	}
 
+	p.printLines(lines)
+	for _, sentence := range lackingStacks(facts, len(lines) > 0) {
+		p.printLines(fitFact("  ", sentence, p.stallWidth()))
+	}
+}
+
+// lacks say what the stacks of some nodes do not show.
+var lacks = map[crashlog.Lack]string{
+	crashlog.LacksAll:      "%s printed no stack when asked. Its output may be redirected, or it may handle the signal itself.",
+	crashlog.LacksPart:     "The stacks of %s are incomplete, since there were too many.",
+	crashlog.LacksOldest:   "The stacks of %s lack the oldest threads: Python prints 100, unless faulthandler.register gets max_threads.",
+	crashlog.LacksVirtual:  "The stacks of %s lack the virtual threads, for which paxbank needs jcmd and no sandbox.",
+	crashlog.LacksTasks:    "The stacks of %s lack the tasks of asyncio. print_tasks in the Python starter prints them.",
+	crashlog.LacksPromises: "%s ran no line of your files when asked. Node.js cannot show where a promise is awaited.",
+}
+
+// lackingStacks returns the sentences on what the stacks do not show. hasShown says that some stack is on the screen.
+func lackingStacks(facts *record.Stall, hasShown bool) (sentences []string) {
+	lacking := lists.Filtered(byInterest(facts), func(n record.StalledNode) bool {
+		mattersOnlyAlone := n.StacksLack == crashlog.LacksPromises || n.StacksLack == crashlog.LacksTasks && len(n.Stacks) == 0
+		return lacks[n.StacksLack] != "" && !(mattersOnlyAlone && hasShown)
+	})
+	for _, nodes := range lists.GroupBy(lacking, func(n record.StalledNode) crashlog.Lack { return n.StacksLack }) {
+		sentences = append(sentences, fmt.Sprintf(lacks[nodes[0].StacksLack], idsOf(nodes)))
+	}
+
 	// That is a fact too: the answer may never have been sent.
 	idle := lists.Filtered(facts.Nodes, func(n record.StalledNode) bool { return n.HasNoOwnStack })
-	if len(idle) > 0 && len(lines) == 0 {
-		lines = fitFact("  ", "The stacks of "+idsOf(idle)+" have no line of your files. A callback or an async task may wait, which they do not show.", p.stallWidth())
+	if len(idle) > 0 && !hasShown && sentences == nil {
+		return []string{"No thread of " + idsOf(idle) + " stood in your files when asked."}
 	}
-	p.printLines(lines)
+	return sentences
 }
 
 // stacksOf returns at most some lines with the stacks of nodes that have the same. It returns none if no stack fits.
@@ -49,7 +76,7 @@ func (p *printer) stacksOf(nodes []record.StalledNode, room int) []string {
 	if len(nodes) > 1 {
 		logs = "nodes/*.log"
 	}
-	title := fmt.Sprintf("Stacks of %s, innermost call first (all are in %s):", idsOf(nodes), logs)
+	title := fmt.Sprintf("Stacks of %s, innermost call first (more in %s):", idsOf(nodes), logs)
 	lines := fitFact("  ", title, p.stallWidth())
 	titleLines := len(lines)
 

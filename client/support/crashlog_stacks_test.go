@@ -94,7 +94,7 @@ Task (most recent call first):
 
 func TestStacks(t *testing.T) {
 	for name, c := range dumps {
-		if got := crashlog.Stacks(c.dump); !reflect.DeepEqual(got, c.want) {
+		if got := crashlog.ReadDump(c.dump).Stacks; !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
 		}
 	}
@@ -105,7 +105,7 @@ func FuzzStacks(f *testing.F) {
 		f.Add(c.dump)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		for _, s := range crashlog.Stacks(text) {
+		for _, s := range crashlog.ReadDump(text).Stacks {
 			if s.Count < 1 || len(s.Frames) == 0 {
 				t.Errorf("%+v", s)
 			}
@@ -117,4 +117,53 @@ func FuzzStacks(f *testing.F) {
 			t.Errorf("%q", last)
 		}
 	})
+}
+
+func TestTheHolderOfALockComesFirst(t *testing.T) {
+	for want, dump := range map[string]string{
+		"holds a lock, waiting: Log.java:9 Log.sync": strings.Repeat(`#7 "pool" BLOCKED 2027-01-09T10:00:00Z
+    at bank.Node.answer(Node.java:250)
+    - waiting to lock <bank.Node@1b>
+    at bank.Node.status(Node.java:120)
+
+`, 3) + `#8 "timer" WAITING 2027-01-09T10:00:00Z
+    at java.base/java.lang.Object.wait0(Native Method)
+    - waiting on <bank.Node@1b>
+    at bank.Node.elect(Node.java:70)
+    - locked <bank.Node@1b>
+
+#31 "" virtual WAITING 2027-01-09T10:00:00Z
+    at java.base/java.util.concurrent.CompletableFuture.join(CompletableFuture.java:2138)
+    at bank.Log.sync(Log.java:9)
+    - locked <bank.Node@1b>
+`,
+		"chan receive: node.go:14 node.lead": strings.Repeat("goroutine 7 [sync.Mutex.Lock]:\nmain.(*node).lead(0x1)\n\t/b/node.go:11 +0x1\n\n", 2) +
+			"goroutine 8 [select]:\nmain.tick(0x1)\n\t/b/time.go:5 +0x1\nmain.loop(0x1)\n\t/b/time.go:9 +0x1\n\n" +
+			"goroutine 9 [chan receive]:\nmain.(*node).lead(0x1)\n\t/b/node.go:14 +0x1\n",
+		"waiting: b.py:22 commit": strings.Repeat("Thread 0x1 (most recent call first):\n  File \"/b/b.py\", line 7 in beat\n  File \"/b/b.py\", line 3 in go\n\n", 200) +
+			"Thread 0x2 (most recent call first):\n  File \"/usr/lib/python3.15/threading.py\", line 3 in wait\n  File \"/b/b.py\", line 22 in commit\n",
+	} {
+		if first := crashlog.ReadDump(dump).Stacks[0]; first.State+": "+first.Frames[0] != want {
+			t.Errorf("%+v, want %s", first, want)
+		}
+	}
+}
+
+func TestWhatADumpLacks(t *testing.T) {
+	const python = "Thread 0x1 (most recent call first):\n  File \"/usr/lib/python3.15/asyncio/base_events.py\", line 3 in run\n\n"
+	const java = "\"VirtualThread-unblocker\" #9 daemon\n\n"
+	const task = "Task (most recent call first):\n"
+	for dump, want := range map[string]crashlog.Lack{
+		"shutting down\n...\n":         crashlog.LacksAll,
+		python:                         crashlog.LacksTasks,
+		python + task:                  "",
+		python + "...\n" + task:        crashlog.LacksOldest,
+		java:                           crashlog.LacksVirtual,
+		java + "#3 \"main\" WAITING\n": "",
+		dumps["Node.js"].dump:          crashlog.LacksPromises,
+	} {
+		if got := crashlog.ReadDump(dump).Lack; got != want {
+			t.Errorf("%q, want %q, for:\n%s", got, want, dump)
+		}
+	}
 }

@@ -32,6 +32,7 @@ func diagnose(j *examine.Judgement, earlier []record.Set, refuted Refuted) Diagn
 	for i := range slices.Backward(d.Causes) {
 		d.showFirst(d.statementOf(&d.Causes[i]))
 	}
+	d.nameBrokenQuiet(j)
 	return d
 }
 

@@ -21,6 +21,10 @@ func (l *Ledger) blameTransfers(draft *draftStatement, s *suspects) {
 	// If only a read is wrong, nothing need be wrong with the transfer that it misses.
 	stateIsWrong := draft.wrong.read == nil
 	allCertain, isGuess := true, false
+	var overwriter *request
+	if stateIsWrong && !s.shownByLog {
+		overwriter = l.mayHaveOverwritten(draft, mistakes)
+	}
 	for _, mistake := range mistakes {
 		var aborts []*request
 		if stateIsWrong && !s.shownByLog {
@@ -29,7 +33,7 @@ func (l *Ledger) blameTransfers(draft *draftStatement, s *suspects) {
 		needed := aborts == nil && l.isNeeded(mistake.side.transfer, draft, s)
 		draft.candidates = append(draft.candidates, lists.First(aborts, 1)...)
 		contradicted := l.logs.contradict(mistake, draft)
-		certain := needed && !contradicted
+		certain := needed && !contradicted && overwriter == nil
 		allCertain = allCertain && certain
 		if contradicted && !needed {
 			isGuess = true
@@ -53,6 +57,10 @@ func (l *Ledger) blameTransfers(draft *draftStatement, s *suspects) {
 	if draft.candidates != nil {
 		abort := l.words.line(draft.candidates[0])
 		draft.notes = append(draft.notes, fmt.Sprintf("perhaps the abort of %s has given %s an old balance", abort, item))
+	}
+	if overwriter != nil && draft.candidates == nil {
+		draft.candidates = []*request{overwriter}
+		draft.notes[0] += fmt.Sprintf("; or %s has overwritten %s with an old balance", l.words.line(overwriter), item)
 	}
 	if s.move != nil && !s.otherItemsConfirm() {
 		draft.blames = append(draft.blames, blame{request: s.move.request, effect: "moved"})

@@ -40,6 +40,8 @@ type Options struct {
 	// Steps is the directory with the test sets of testsets/steps, or "". With it the advice has the
 	// command that tests each step, in which Program starts paxbank.
 	Steps, Program string
+	// Flags are those with which the user has run doctor.
+	Flags []string
 	// Progress, when set, is called with the name of each scenario.
 	Progress func(string)
 	// Notice, when set, is called with a sentence that the user should read now.

@@ -76,7 +76,12 @@ type task struct {
 	order string // the same, for a sentence
 	// isNarrower says that order tells more than the goal of its step.
 	isNarrower bool
+	// escapesSet says that the test set of its step may pass although it is not done.
+	escapesSet bool
 }
+
+// shownBySets are the probes whose mistakes fail the test set of their step.
+var shownBySets = []id{leads, commits, restarts, recovers, minority, crosses, participantDown}
 
 // tasks lists what is missing or wrong, by step, and within a step in the order of the calls.
 func (r *Report) tasks(bank *topology.Topology) (list []task) {
@@ -94,6 +99,7 @@ func (r *Report) tasks(bank *topology.Topology) (list []task) {
 			case f.Result == Wrong:
 				text := fmt.Sprintf("%s, %s: want %s", c.name, f.Probe, f.Want)
 				wrong := task{step: missing.step, text: text, order: fmt.Sprintf("correct %s, which fails the check %q", c.name, f.Probe)}
+				wrong.escapesSet = !slices.Contains(shownBySets, probes[i].id)
 				if lacksElection(&probes[i], f, bank) {
 					wrong.step, wrong.isNarrower = electionStep, true
 					wrong.order = "no leader was elected. One node of each cluster has to report ready in Control.Status"
@@ -114,7 +120,15 @@ func (t task) advice(o *Options) string {
 	}
 	s := &steps[t.step-1]
 	text := fmt.Sprintf("Step %d, %s: %s", t.step, s.title, t.text)
-	return strings.TrimSpace(text + "\n" + s.command(o))
+	return strings.TrimSpace(text + "\n" + t.command(o))
+}
+
+// command returns one that fails until the task is done, or "".
+func (t task) command(o *Options) string {
+	if t.escapesSet {
+		return escape.CommandLine(append([]string{cmp.Or(o.Program, "paxbank"), "doctor"}, o.Flags...))
+	}
+	return steps[t.step-1].command(o)
 }
 
 // command returns the command that tests a step, or "" if the test sets of the steps are not there.
@@ -145,5 +159,5 @@ func (r *Report) nextOf(tasks []task, o *Options) nextThing {
 	if t.isNarrower {
 		order = t.order
 	}
-	return nextThing{fmt.Sprintf("Next is step %d: %s.", t.step, order), s.command(o)}
+	return nextThing{fmt.Sprintf("Next is step %d: %s.", t.step, order), t.command(o)}
 }

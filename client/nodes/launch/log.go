@@ -33,6 +33,17 @@ func (l *nodeLog) position() int64 {
 // child.LogPart, which is more than any excerpt.
 func (l *nodeLog) offset(position int64) int64 { return max(position-l.shrunk.Load(), 0) }
 
+// add appends a paragraph, if there is one, to the log of a node that has ended.
+func (l *nodeLog) add(text []byte) {
+	if len(text) == 0 {
+		return
+	}
+	if file, err := child.OpenLog(l.path, os.O_RDWR); err == nil {
+		defer file.Close()
+		_, _ = fmt.Fprintf(boundedWriter{l, file}, "\n%s", text[:min(len(text), child.LogPart)]) // the log then lacks it, as its reader sees
+	}
+}
+
 // boundedWriter appends to a log, and keeps it below maxLog.
 type boundedWriter struct {
 	log  *nodeLog

@@ -77,7 +77,7 @@ func (f *Processes) showIfInterrupted(ctx context.Context, n *node, began time.T
 	f.first.showInterrupted.Do(func() {
 		text := f.notReady(n, began) + printed() // before its stacks are in the log
 		stacks := f.Stacks(context.WithoutCancel(ctx), []string{n.id})
-		f.cfg.Notice(text + whereItStands(stacks[n.id]) + f.logLine(n))
+		f.cfg.Notice(text + whereItStands(stacks[n.id].Stacks) + f.logLine(n))
 	})
 }
 

@@ -8,41 +8,42 @@ import (
 
 	"paxbank/client/support/crashlog"
 	"paxbank/client/support/stackdump"
-	"paxbank/internal/child"
 )
 
 const (
-	// stacksTimeout bounds the wait for the stacks of a node. Runtimes print them within milliseconds.
+	// stacksTimeout bounds the wait for a node that prints no further stacks. Runtimes begin within milliseconds.
 	stacksTimeout = 2 * time.Second
+	// longestDump bounds the whole time for a node, which may have 100,000 threads.
+	longestDump = 20 * time.Second
 	// stacksPause is the time without output after which a node that goes on running has printed all its stacks.
 	stacksPause = 200 * time.Millisecond
 )
 
-// Stacks asks nodes where their threads stand, all at once, and returns the stacks in the bank's own files, fit to show.
+// Stacks asks nodes where their threads stand, all at once, and returns the dump of each that it could ask, fit to show.
 // A node's log gets all that it prints.
 //
-// Most runtimes end with that. So every node that was asked has been killed when Stacks returns, and Dumped lists it.
+// Most runtimes end with that. So every node that was asked has been killed when Stacks returns.
 // That is no crash for Ended, OnExit or the Watch. A node whose runtime is unknown, or that is suspended, is left alone.
 //
 // It does nothing once ctx has ended: after Ctrl-C, pass context.WithoutCancel.
-func (f *Processes) Stacks(ctx context.Context, ids []string) map[string][]crashlog.Stack {
-	ctx, cancel := context.WithTimeout(ctx, stacksTimeout)
+func (f *Processes) Stacks(ctx context.Context, ids []string) map[string]crashlog.Dump {
+	ctx, cancel := context.WithTimeout(ctx, longestDump)
 	defer cancel()
 
-	stacks := make([][]crashlog.Stack, len(ids))
+	dumps := map[string]crashlog.Dump{}
+	var mu sync.Mutex
 	var wg sync.WaitGroup
-	for i, id := range ids {
-		wg.Go(func() { stacks[i] = f.stacksOf(ctx, id) })
+	for _, id := range ids {
+		wg.Go(func() {
+			if dump, wasAsked := f.dumpOf(ctx, id); wasAsked {
+				mu.Lock()
+				defer mu.Unlock()
+				dumps[id] = dump
+			}
+		})
 	}
 	wg.Wait()
-
-	byNode := map[string][]crashlog.Stack{}
-	for i, id := range ids {
-		if len(stacks[i]) > 0 {
-			byNode[id] = stacks[i]
-		}
-	}
-	return byNode
+	return dumps
 }
 
 // HasStacks reports whether Stacks knows how to ask some of the running nodes.
@@ -50,37 +51,38 @@ func (f *Processes) HasStacks() bool {
 	return slices.ContainsFunc(f.PIDs(), func(pid int) bool { return !stackdump.For(pid).IsEmpty() })
 }
 
-// Dumped returns the nodes that Stacks has ended, sorted. They are gone until Restart starts them again.
-func (f *Processes) Dumped() (ids []string) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for id, n := range f.nodes {
-		if n.dumped {
-			ids = append(ids, id)
-		}
-	}
-	slices.Sort(ids)
-	return ids
-}
-
-func (f *Processes) stacksOf(ctx context.Context, id string) []crashlog.Stack {
+func (f *Processes) dumpOf(ctx context.Context, id string) (dump crashlog.Dump, wasAsked bool) {
 	n, err := f.node(id)
 	if err != nil || ctx.Err() != nil {
-		return nil
+		return dump, false
 	}
 	request := stackdump.For(n.process.pid())
 	if request.IsEmpty() || !f.markDumped(n) {
-		return nil
+		return dump, false
 	}
 
 	log := f.logs[id]
-	read := func() []crashlog.Stack {
-		return crashlog.Stacks(endOfLog(log.path, log.offset(n.dumpedAt), child.LogPart))
-	}
+	shrunk := log.shrunk.Load()
 	request.Send()
-	awaitStacks(ctx, n.process, log, func() bool { return len(read()) > 0 })
+	isWhole := awaitStacks(ctx, n.process, log, n.dumpedAt)
+	var moreThreads []byte
+	if lack := log.dumpSince(n.dumpedAt).Lack; f.cfg.Sandbox == nil && (lack == crashlog.LacksVirtual || lack == crashlog.LacksAll) {
+		moreThreads = request.JavaThreads(ctx)
+	}
 	n.process.kill()
-	return escaped(read())
+	log.add(moreThreads)
+
+	dump = log.dumpSince(n.dumpedAt)
+	if !isWhole || log.shrunk.Load() != shrunk {
+		dump.Lack = crashlog.LacksPart
+	}
+	dump.Stacks = escaped(dump.Stacks)
+	return dump, true
+}
+
+// dumpSince reads the stacks that follow a position of the log.
+func (l *nodeLog) dumpSince(position int64) crashlog.Dump {
+	return crashlog.ReadDump(endOfLog(l.path, l.offset(position), maxLog))
 }
 
 // escaped makes the stacks of an untrusted program fit to show.
@@ -105,19 +107,27 @@ func (f *Processes) markDumped(n *node) bool {
 	return true
 }
 
-// awaitStacks waits until a process has ended, or has fallen silent after some stacks.
-func awaitStacks(ctx context.Context, p process, log *nodeLog, hasStacks func() bool) {
-	for {
+// awaitStacks waits until a process has ended, or prints no further stacks. These begin at a position of its log. It
+// returns false if ctx has ended before.
+func awaitStacks(ctx context.Context, p process, log *nodeLog, from int64) (isWhole bool) {
+	for lastStack := time.Now(); time.Since(lastStack) < stacksTimeout; {
 		before := log.position()
 		select {
 		case <-p.ended():
-			return
+			return true
 		case <-ctx.Done():
-			return
+			return false
 		case <-time.After(stacksPause):
 		}
-		if log.position() == before && hasStacks() {
-			return
+
+		if log.dumpSince(before).Lack != crashlog.LacksAll {
+			lastStack = time.Now()
+			continue
+		}
+		// Python prints the tasks of asyncio a moment after its threads.
+		if lack := log.dumpSince(from).Lack; lack != crashlog.LacksAll && lack != crashlog.LacksTasks {
+			return true
 		}
 	}
+	return true
 }

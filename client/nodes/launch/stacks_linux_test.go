@@ -75,7 +75,7 @@ setTimeout(function tick() { lead(); });
 		t.Run(program, func(t *testing.T) {
 			testenv.Need(t, program)
 			f := hang(t, map[string]string{c.file: c.source}, c.script)
-			stacks := f.Stacks(t.Context(), []string{"n1"})["n1"]
+			stacks := f.Stacks(t.Context(), []string{"n1"})["n1"].Stacks
 			// The signal may come while the program still prints, so only the outer frames are certain.
 			isWanted := func(s crashlog.Stack) bool {
 				return slices.Equal(s.Frames, c.want) || slices.Equal(s.Frames, c.want[1:])
@@ -92,8 +92,8 @@ setTimeout(function tick() { lead(); });
 
 func TestAnUnknownRuntimeIsLeftAlone(t *testing.T) {
 	f := hang(t, nil, "trap 'echo signal' QUIT INT ABRT; echo hung; sleep 3600")
-	if stacks := f.Stacks(t.Context(), []string{"n1", "n9"}); len(stacks) != 0 || f.Dumped() != nil || f.PID("n1") == 0 {
-		t.Errorf("stacks %v, dumped %v, process %d", stacks, f.Dumped(), f.PID("n1"))
+	if stacks := f.Stacks(t.Context(), []string{"n1", "n9"}); len(stacks) != 0 || f.PID("n1") == 0 {
+		t.Errorf("stacks %v, process %d", stacks, f.PID("n1"))
 	}
 }
 
@@ -106,15 +106,15 @@ func TestStacksAreNoCrash(t *testing.T) {
 	f.OnExit(func(e Exit) { exits <- e })
 	printed := f.Printed()
 
-	f.Stacks(t.Context(), []string{"n1"})
+	dumps := f.Stacks(t.Context(), []string{"n1"})
 	if log := testenv.ReadFile(t, cfg.LogDir, "n1.log"); !strings.Contains(log, "goroutine ") {
 		t.Errorf("the log has no stacks:\n%s", log)
 	}
-	if !slices.Equal(f.Dumped(), []string{"n1"}) || len(f.Ended()) != 0 || printed("n1").LastLines != nil {
-		t.Errorf("dumped %v, ended %v, printed %v", f.Dumped(), f.Ended(), printed("n1"))
+	if len(dumps) != 1 || len(f.Ended()) != 0 || printed("n1").LastLines != nil {
+		t.Errorf("dumped %v, ended %v, printed %v", dumps, f.Ended(), printed("n1"))
 	}
-	if _, err := f.Restart(t.Context(), "n1"); err != nil || f.Dumped() != nil {
-		t.Errorf("after a restart: %v, dumped %v", err, f.Dumped())
+	if _, err := f.Restart(t.Context(), "n1"); err != nil {
+		t.Errorf("after a restart: %v", err)
 	}
 
 	before := time.Now()

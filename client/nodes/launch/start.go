@@ -114,7 +114,7 @@ func (f *Processes) startOnce(ctx context.Context, id string, p endpoint) (retry
 		reason := printed()
 		f.showIfInterrupted(ctx, started, began, printed)
 		if isFirstStart := f.Topology() == nil; isFirstStart && errors.As(err, &timeout) {
-			reason += whereItStands(f.Stacks(ctx, []string{id})[id])
+			reason += whereItStands(f.Stacks(ctx, []string{id})[id].Stacks)
 		}
 		proc.kill()
 		return false, fmt.Errorf("node %s on %s is not ready: %w%s", id, address, err, reason)

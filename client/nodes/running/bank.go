@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"context"
 	"net"
+	"slices"
 	"time"
+
+	"google.golang.org/grpc"
 
 	"paxbank/client/input/course"
 	"paxbank/client/nodes/launch"
@@ -38,8 +41,9 @@ type Bank struct {
 	// Startup is how long the nodes took to start.
 	Startup time.Duration
 
-	spec   Spec
-	events events.Sink
+	spec    Spec
+	events  events.Sink
+	givenUp givenUpCalls
 }
 
 // Start starts the nodes of a bank, or attaches to them. From then on, a node that ends by itself is an event.
@@ -81,7 +85,9 @@ func (b *Bank) Access() *auth.Access {
 	if b.Processes == nil {
 		return b.spec.Access
 	}
-	return b.Processes.Access()
+	access := *cmp.Or(b.Processes.Access(), &auth.Access{})
+	access.Transport = append(slices.Clip(access.Transport), grpc.WithUnaryInterceptor(b.givenUp.intercept))
+	return &access
 }
 
 // Ended returns the nodes that paxbank has started and whose process has ended, each with the reason.

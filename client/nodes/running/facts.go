@@ -2,12 +2,12 @@ package running
 
 import (
 	"context"
-	"slices"
 
 	"paxbank/client/nodes/launch"
 	"paxbank/client/nodes/quota"
 	"paxbank/client/nodes/rpc"
 	"paxbank/client/record"
+	"paxbank/client/support/crashlog"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -62,13 +62,17 @@ func (b *Bank) AddStacks(ctx context.Context, facts *record.Stall) {
 		}
 	}
 	b.events.Progress("asking the nodes for their stacks")
-	stacks := b.Processes.Stacks(context.WithoutCancel(ctx), ids)
+	ctx = context.WithoutCancel(ctx)
+	endCalls := b.givenUp.reopen(ctx)
+	dumps := b.Processes.Stacks(ctx, ids)
+	endCalls()
 
-	asked := b.Processes.Dumped()
 	for i := range facts.Nodes {
 		node := &facts.Nodes[i]
-		node.HasNoOwnStack = len(stacks[node.ID]) == 0 && slices.Contains(asked, node.ID)
-		for _, stack := range stacks[node.ID] {
+		dump, wasAsked := dumps[node.ID]
+		node.StacksLack = dump.Lack
+		node.HasNoOwnStack = wasAsked && len(dump.Stacks) == 0 && dump.Lack != crashlog.LacksAll
+		for _, stack := range dump.Stacks {
 			node.Stacks = append(node.Stacks, record.Stack(stack))
 		}
 	}

@@ -56,8 +56,7 @@ type Processes interface {
 	OnExit(report func(launch.Exit))
 	Printed() func(id string) launch.Printed
 	HasStacks() bool
-	Stacks(ctx context.Context, ids []string) map[string][]crashlog.Stack
-	Dumped() []string
+	Stacks(ctx context.Context, ids []string) map[string]crashlog.Dump
 
 	PID(id string) int
 	PIDs() []int

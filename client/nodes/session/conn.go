@@ -227,6 +227,9 @@ func failure(err error, written bool) answer {
 	if !rpc.FromNode(err) && strings.Contains(reason, rpc.ConnectionRefused) {
 		reason = "no process listens at its address"
 	}
+	if status.Code(err) == codes.DeadlineExceeded && !rpc.FromNode(err) {
+		reason = "no answer in time"
+	}
 	a := answer{kind: noAnswer, refused: refused, message: quota.Clip(reason, quota.TextBytes)}
 	switch {
 	case rpc.IsMissing(err):

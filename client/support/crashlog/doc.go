@@ -11,7 +11,7 @@
 //
 // it takes the message "java.lang.NullPointerException: no ballot" and the place "Node.java:42".
 //
-// [TraceAt] has more of such a trace, and [Stacks] reads the stacks of all threads that a program has printed on request.
+// [TraceAt] has more of such a trace, and [ReadDump] reads the stacks of all threads that a program has printed on request.
 //
 // An exception is no verdict. Right programs print many, for example when a node that is down refuses a connection.
 package crashlog

@@ -1,8 +1,9 @@
 package crashlog
 
 import (
-	"regexp"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // forms are the ways in which tools report an error for certain. The groups of a pattern are the lines to show.
@@ -46,5 +47,17 @@ func FirstError(output string) []string {
 			lines, earliest = strings.Split(strings.TrimSpace(strings.Join(groups, "\n")), "\n"), at[0]
 		}
 	}
-	return lines
+	return append(lines, innermostCause(output[earliest:])...)
+}
+
+var (
+	// javaTrace matches an uncaught exception with all its calls and causes.
+	javaTrace = regexp.MustCompile(`\AException in thread .*(?:\n(?:\s.*|Caused by: .*))*`)
+	javaCause = regexp.MustCompile(`(?m)^Caused by: .*`)
+)
+
+// innermostCause returns the last cause of the exception with which a text begins, or nil. The outer ones only wrap it.
+func innermostCause(text string) []string {
+	causes := javaCause.FindAllString(javaTrace.FindString(text), -1)
+	return causes[max(0, len(causes)-1):]
 }

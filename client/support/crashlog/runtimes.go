@@ -1,9 +1,10 @@
 package crashlog
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // runtimes has a reader for each way in which an exception is printed. It gets the lines that contain its mark, and
@@ -57,7 +58,7 @@ func readPython(t trace) Exception {
 var (
 	anyFrame     = regexp.MustCompile(`^\s+at \S`)
 	sourceFrame  = regexp.MustCompile(`^\s+at (?:.*\(|async )?(?:file://)?([^()]+\.(?:java|kt|scala|[cm]?[jt]s)):(\d+)`)
-	frameLibrary = regexp.MustCompile(`at (?:javax?|jdk|sun|kotlinx?|scala|io\.(?:grpc|netty|perfmark)|com\.(?:google|sun)|org\.(?:apache|springframework|codehaus|slf4j))\.` +
+	frameLibrary = regexp.MustCompile(`at (?:[\w.@]+/)?(?:javax?|jdk|sun|kotlinx?|scala|io\.(?:grpc|netty|perfmark)|com\.(?:google|sun)|org\.(?:apache|springframework|codehaus|slf4j))\.` +
 		`|node_modules[/\\]|(?:Grpc|OuterClass)\.java:|_pb\.js:`)
 	thrown = regexp.MustCompile(`(?:^|[\s>])((?:[\w$]+\.)*[\w$]*(?:Exception|Error)(?: \[\w+\])?(?::.*)?)$`)
 	// nodeVersion is the line with which Node.js ends after an uncaught exception.

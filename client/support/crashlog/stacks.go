@@ -2,9 +2,12 @@ package crashlog
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
+
+	"paxbank/client/support/lists"
 )
 
 // Stack is where one or more threads of a program stand. Goroutines and the tasks of asyncio count as threads.
@@ -26,47 +29,61 @@ const (
 	sleeping       = "sleeping"
 )
 
+// Dump is what a program has printed on the request for its stacks.
+type Dump struct {
+	// Stacks leaves out those without a frame of the program's own, and those that only keep the program alive. The one
+	// that most likely explains a hang is first.
+	Stacks []Stack
+	Lack   Lack
+}
+
+// Lack names what a dump is known not to show. It is "" if nothing is.
+type Lack string
+
+// The lacks.
+const (
+	LacksAll      Lack = "all" // the program has printed no stack
+	LacksPart     Lack = "part"
+	LacksOldest   Lack = "oldest_threads"
+	LacksVirtual  Lack = "virtual_threads"
+	LacksTasks    Lack = "tasks"
+	LacksPromises Lack = "promises"
+)
+
 // thread is one stack of a dump.
 type thread struct {
 	name, state string
 	// frames has the innermost first.
 	frames []frame
+	// holds are the monitors that a thread of Java has, and wants is the one that it waits for, or "".
+	holds []string
+	wants string
+	// isOfJcmd tells the second list of Java's threads from the first.
+	isOfJcmd bool
 }
 
-// Stacks reads the stacks that Go, Java, Python or Node.js have printed on request. It leaves out those without a frame
-// of the program's own, and those that only keep the program alive. The one that most likely explains a hang is first.
-func Stacks(dump string) (stacks []Stack) {
-	index := map[string]int{}
-	for _, t := range threadsIn(strings.Split(strings.ReplaceAll(dump, "\r", ""), "\n")) {
-		if t.isIdle() {
-			continue
-		}
-		frames := ownFrames(t.frames)
-		key := t.state + "\n" + strings.Join(frames, "\n")
-		if _, seen := index[key]; !seen {
-			index[key] = len(stacks)
-			stacks = append(stacks, Stack{State: t.state, Frames: frames})
-		}
-		stacks[index[key]].Count++
-	}
-
-	// The thread that holds a lock has got further than those that queue for it, and it is alone.
-	slices.SortStableFunc(stacks, func(a, b Stack) int {
-		return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(len(b.Frames), len(a.Frames)), cmp.Compare(a.Count, b.Count))
-	})
-	return stacks
+// ReadDump reads the stacks that Go, Java, Python or Node.js have printed on request.
+func ReadDump(text string) Dump {
+	lines := strings.Split(strings.ReplaceAll(text, "\r", ""), "\n")
+	threads := threadsIn(lines)
+	return Dump{Stacks: mostTellingFirst(threads), Lack: lackOf(text, lines, threads)}
 }
 
-// rank is lower for a state that is more often the cause of a hang than its effect.
-func (s Stack) rank() int {
-	switch s.State {
-	case deadlocked:
-		return 0
-	case running, "":
-		return 1
-	default:
-		return 2
+func lackOf(text string, lines []string, threads []thread) Lack {
+	hasLine := func(pattern *regexp.Regexp) bool { return slices.ContainsFunc(lines, pattern.MatchString) }
+	switch {
+	case len(threads) == 0:
+		return LacksAll
+	case strings.Contains(text, "\"VirtualThread-unblocker\"") && !threads[0].isOfJcmd: // it starts with the first of them
+		return LacksVirtual
+	case strings.Contains(text, nodeHeading):
+		return LacksPromises
+	case slices.Contains(lines, "...") && hasLine(pythonHeading):
+		return LacksOldest
+	case strings.Contains(text, "asyncio/base_events.py") && !hasLine(taskHeading):
+		return LacksTasks
 	}
+	return ""
 }
 
 // entryPoint matches the function with which a program begins, and the closures in it.
@@ -89,8 +106,13 @@ var (
 	pythonHeading  = regexp.MustCompile(`(?:[Tt]hread 0x.*|Stack) \(most recent call first\):$`)
 	// taskHeading matches what a Python program may print for each task of asyncio, in the form of faulthandler.
 	taskHeading = regexp.MustCompile(`^Task \(most recent call first\):$`)
-	nodeHeading = regexp.MustCompile(`KEYBOARD_INTERRUPT: Script execution was interrupted`)
+	// jcmdHeading matches a thread of jcmd's Thread.dump_to_file: `#31 "" virtual WAITING 2027-01-09T10:00:00Z`.
+	jcmdHeading = regexp.MustCompile(`^#\d+ "(.*)" (?:virtual )?([A-Z_]+)`)
+	// javaMonitor matches what a thread does with a monitor, in both forms of Java.
+	javaMonitor = regexp.MustCompile(`^\s+- (locked|waiting to lock|waiting on|waiting to re-lock in wait\(\)) <([^>]+)>`)
 )
+
+const nodeHeading = "KEYBOARD_INTERRUPT: Script execution was interrupted"
 
 // threadsIn returns the threads of a dump.
 func threadsIn(lines []string) (threads []thread) {
@@ -112,6 +134,9 @@ func threadsIn(lines []string) (threads []thread) {
 			threads[i].state = deadlocked
 		}
 	}
+	if ofJcmd := lists.Filtered(threads, func(t thread) bool { return t.isOfJcmd }); len(ofJcmd) > 0 {
+		return ofJcmd // it repeats the others
+	}
 	return threads
 }
 
@@ -120,12 +145,13 @@ const maxStackLines = 1100
 
 // threadAt reads the thread that a heading begins.
 func threadAt(heading string, rest []string) (thread, bool) {
-	frames := func() []frame {
+	body := func() []string {
 		if end := slices.Index(rest, ""); end >= 0 {
-			return framesIn(rest[:end])
+			return rest[:end]
 		}
-		return framesIn(rest)
+		return rest
 	}
+	frames := func() []frame { return framesIn(body()) }
 
 	switch {
 	case strings.HasPrefix(heading, "\t"): // most lines
@@ -133,8 +159,11 @@ func threadAt(heading string, rest []string) (thread, bool) {
 	case goroutineHeading.MatchString(heading):
 		return thread{state: stateInGo(group(goroutineHeading, heading)), frames: frames()}, true
 	case javaHeading.MatchString(heading):
-		t := thread{name: group(javaHeading, heading), frames: frames()}
-		t.state = stateInJava(group(javaState, firstOf(rest)), t.frames)
+		return javaThread(group(javaHeading, heading), group(javaState, firstOf(rest)), body()), true
+	case jcmdHeading.MatchString(heading):
+		m := jcmdHeading.FindStringSubmatch(heading)
+		t := javaThread(m[1], m[2], body())
+		t.isOfJcmd = true
 		return t, true
 	case pythonHeading.MatchString(heading):
 		t := thread{frames: frames()}
@@ -144,7 +173,7 @@ func threadAt(heading string, rest []string) (thread, bool) {
 		t := thread{frames: frames()}
 		t.state = cmp.Or(stateInPython(t.frames), waiting)
 		return t, true
-	case nodeHeading.MatchString(heading):
+	case strings.Contains(heading, nodeHeading):
 		return thread{state: running, frames: frames()}, true
 	}
 	return thread{}, false
@@ -163,6 +192,25 @@ func stateInGo(state string) string {
 	}
 }
 
+func javaThread(name, state string, body []string) thread {
+	t := thread{name: name, frames: framesIn(body)}
+	t.state = stateInJava(state, t.frames)
+
+	released := "" // by Object.wait
+	for _, line := range body {
+		switch m := javaMonitor.FindStringSubmatch(line); {
+		case m == nil:
+		case m[1] == "waiting to lock":
+			t.wants = m[2]
+		case m[1] != "locked":
+			released = m[2]
+		case m[2] != released && m[2] != t.wants:
+			t.holds = append(t.holds, m[2])
+		}
+	}
+	return t
+}
+
 func stateInJava(state string, frames []frame) string {
 	inLock := slices.ContainsFunc(frames, func(f frame) bool { return !f.isOwn && strings.HasSuffix(f.function, "Lock.lock") })
 	inSocket := slices.ContainsFunc(frames, func(f frame) bool { return !f.isOwn && strings.Contains(f.file, "Socket") })
@@ -171,7 +219,7 @@ func stateInJava(state string, frames []frame) string {
 		return waitingForLock
 	case state == "RUNNABLE" && !inSocket: // Java calls a thread runnable while it waits for the network
 		return running
-	case strings.HasSuffix(state, "(sleeping)"):
+	case strings.HasSuffix(state, "(sleeping)") || slices.ContainsFunc(frames, func(f frame) bool { return f.function == "Thread.sleep" }):
 		return sleeping
 	default:
 		return waiting

@@ -1,7 +1,7 @@
 // Package stackdump makes a running program print the stacks of its threads, by the signal that its runtime has for that.
 // Package crashlog reads them.
 //
-//   - Go and Java print them at SIGQUIT.
+//   - Go and Java print them at SIGQUIT. Java's virtual threads need the program jcmd.
 //   - Python does so at SIGABRT, if it was started with PYTHONFAULTHANDLER=1. A program that handles SIGQUIT gets that,
 //     since it can also print its asyncio tasks.
 //   - Node.js prints the code that it is running at SIGINT, if it was started with --trace-sigint and does not handle
@@ -14,9 +14,10 @@ import (
 	"debug/buildinfo"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"syscall"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // process is a process of this machine.
@@ -35,7 +36,11 @@ type program struct {
 }
 
 // Request is the signal for each process that can print its stacks.
-type Request struct{ signals map[int]syscall.Signal }
+type Request struct {
+	signals map[int]syscall.Signal
+	// javas has the program of each process that is a Java virtual machine.
+	javas map[int]string
+}
 
 // For returns the request for a process and its descendants.
 func For(pid int) Request { return requestFor(pid, allProcesses(), programOf) }
@@ -60,7 +65,7 @@ func (r Request) Send() {
 // requestFor leaves out launchers, such as go run or a script in Python that starts Java. With their end, the program
 // would be killed before it has printed anything.
 func requestFor(root int, all []process, programOf func(pid int) program) Request {
-	request := Request{map[int]syscall.Signal{}}
+	request := Request{map[int]syscall.Signal{}, map[int]string{}}
 
 	// visit returns the programs with a known runtime that a process and its descendants run.
 	var visit func(p process) (known []string)
@@ -78,6 +83,9 @@ func requestFor(root int, all []process, programOf func(pid int) program) Reques
 		isLauncher := slices.ContainsFunc(known, func(path string) bool { return path != own.path })
 		if i := slices.IndexFunc(own.signals, p.catches); i >= 0 && !isLauncher && !p.isSuspended {
 			request.signals[p.pid] = own.signals[i]
+			if filepath.Base(own.path) == "java" {
+				request.javas[p.pid] = own.path
+			}
 		}
 		return append(known, own.path)
 	}

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"net"
 	"path/filepath"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -69,7 +68,6 @@ type Nodes struct {
 
 	mu        sync.Mutex
 	ended     map[string]string
-	dumped    []string
 	listeners []func(launch.Exit)
 }
 
@@ -124,23 +122,12 @@ func (n *Nodes) OnExit(report func(launch.Exit)) {
 }
 
 // Stacks gives each node one stack, with Frame.
-func (n *Nodes) Stacks(_ context.Context, ids []string) map[string][]crashlog.Stack {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-
-	stacks := map[string][]crashlog.Stack{}
+func (*Nodes) Stacks(_ context.Context, ids []string) map[string]crashlog.Dump {
+	dumps := map[string]crashlog.Dump{}
 	for _, id := range ids {
-		stacks[id] = []crashlog.Stack{{Count: 1, Frames: []string{Frame}}}
+		dumps[id] = crashlog.Dump{Stacks: []crashlog.Stack{{Count: 1, Frames: []string{Frame}}}}
 	}
-	n.dumped = append(n.dumped, ids...)
-	return stacks
-}
-
-// Dumped returns the nodes that Stacks has asked.
-func (n *Nodes) Dumped() []string {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return slices.Clone(n.dumped)
+	return dumps
 }
 
 var errInMemory = errors.New("these nodes are in memory")
