@@ -48,7 +48,7 @@ type shrinkCommand struct {
 	searchFlags
 	Check    string        `placeholder:"'TEXT'" help:"Keep the failure whose cause or check contains this text, as a report words it. Default: the first failed check."`
 	Attempts int           `default:"3" placeholder:"N" help:"Run each candidate up to N times until it fails (default 3)."`
-	Budget   time.Duration `default:"5m" help:"Time limit of the search; the result is the smallest set found so far."`
+	Budget   time.Duration `default:"5m" help:"Time limit; the result is the smallest set found so far. It is exceeded only if the set takes most of it to fail."`
 	Output   string        `short:"o" placeholder:"FILE" help:"File for the reduced test set; - for stdout. Default: shrunk.csv in the results."`
 }
 

@@ -73,7 +73,9 @@ func Run(ctx context.Context, bank *topology.Topology, o Options) (int, error) {
 	x := &exploration{Options: o, bank: bank, coverage: newCoverage(nil)}
 	search, err := x.searchForm, error(nil)
 	if o.Reduce.Form == nil {
+		began := time.Now()
 		search, err = x.search, x.probe(ctx, bank)
+		x.spent = min(time.Since(began), x.Budget/2) // a slow start must leave time for some sets
 	}
 	for {
 		if err == nil {
@@ -155,7 +157,7 @@ func (x *exploration) probe(ctx context.Context, bank *topology.Topology) error 
 	if len(points) == 0 {
 		x.Reduce.Note("seed %d: only random sets, since the nodes sent each other no messages", x.Seed)
 	} else {
-		x.Reduce.Note("seed %d: %d points, %d situations with one fault and %d with two", x.Seed, len(points), x.generator.Situations(1), x.generator.Situations(2))
+		x.Reduce.Note("seed %d: %d moments in a transfer, %d situations with one fault and %d with two", x.Seed, len(points), x.generator.Situations(1), x.generator.Situations(2))
 	}
 	if x.Jobs == 0 {
 		if x.Jobs = shrink.Jobs(copies); copies == 0 {

@@ -22,7 +22,9 @@ func (x *exploration) searchForm(ctx context.Context) error {
 	defer func() { x.spent += time.Since(x.began) }()
 	defer x.Reduce.Harness.Progress("")
 	for x.hasTime(ctx) && (x.Histories == 0 || x.drawn < x.Histories) {
-		if err := x.runFormBatch(ctx); err != nil && !errors.Is(err, errBudget) {
+		if err := x.runFormBatch(ctx); errors.Is(err, errBudget) {
+			break
+		} else if err != nil {
 			return err
 		}
 	}
@@ -44,10 +46,12 @@ func (x *exploration) runFormBatch(ctx context.Context) error {
 	if err != nil {
 		return unfitError(err.Error())
 	}
+	began := time.Now()
 	return x.runPlan(ctx, name, p, func(i int, _ running, set *record.Set, v *result.SetVerdict) error {
 		x.drawn = first + i
 		s := schedule.Schedule{Situation: fmt.Sprintf("random set %d", x.drawn), Kind: schedule.HistoryKind}
-		if err := x.count(s, set, v); err != nil || x.elapsed() < x.Budget {
+		usualSet := time.Since(began) / time.Duration(i+1)
+		if err := x.count(s, set, v); err != nil || x.elapsed()+usualSet/2 < x.Budget {
 			return err
 		}
 		return errBudget

@@ -9,7 +9,7 @@ import (
 // Among many candidates, some fail by chance, above all on a busy machine. So the smallest is measured in runs of its
 // own, and gives way to a larger one if it fails rarely. This file decides that, and runs nothing.
 
-// maxMeasured bounds the sets that are measured, since that happens after the budget. The last is the whole set.
+// maxMeasured bounds the sets that are measured. The last is the whole set.
 const maxMeasured = 4
 
 // finalists returns the sets to measure, the smallest first. failed has the whole set, and then ever smaller ones.

@@ -71,6 +71,7 @@ type shrinking struct {
 	best          testset.Set
 	failed        []candidate // the whole set, and those on the way to best
 	started       time.Time   // start of the search
+	budget        budget
 	// original are the verdicts of the runs of the plan as it was given.
 	original []result.Verdict
 	shown    string // see Result
@@ -92,7 +93,7 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (Result, error) {
 	if o.Harness.Memory == nil {
 		o.Harness.Memory = &operator.Memory{}
 	}
-	s := &shrinking{Options: o, plan: p, dir: o.Harness.Dir}
+	s := &shrinking{Options: o, plan: p, dir: o.Harness.Dir, budget: budget{o.Budget, time.Now()}}
 	code, err := s.run(ctx)
 	return Result{ExitCode: code, Original: s.original, Shown: s.shown}, err
 }
@@ -159,7 +160,7 @@ func (s *shrinking) search(parent context.Context) error {
 	ctx, cancel := context.WithCancelCause(parent)
 	defer cancel(nil)
 	// Not a deadline: that would reach the nodes with each call, and shorten their time.
-	defer time.AfterFunc(s.Budget, func() { cancel(errBudget) }).Stop()
+	defer time.AfterFunc(s.budget.forSearch(time.Now()), func() { cancel(errBudget) }).Stop()
 	if s.failure.Expected() {
 		s.Note("the failed check is a row of the expected file, so amounts and items stay unchanged")
 	}

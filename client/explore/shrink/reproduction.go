@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"paxbank/client/explore/form"
 	"paxbank/client/harness"
@@ -45,7 +46,7 @@ func (s *shrinking) finish(ctx context.Context, how string) (repeat.Tally, error
 		return repeat.Tally{}, err
 	}
 	for _, f := range finalists(append(s.failed, candidate{s.best, s.before})) {
-		next := s.reproductionOf(f, how)
+		next, began := s.reproductionOf(f, how), time.Now()
 		if _, err := next.write(); err != nil {
 			return repeat.Tally{}, err
 		}
@@ -53,7 +54,8 @@ func (s *shrinking) finish(ctx context.Context, how string) (repeat.Tally, error
 		s.verifications = next.verifications
 		measured, tallies = append(measured, next), append(tallies, next.tally)
 		r = measured[preferred(tallies)]
-		if verifyErr != nil || ctx.Err() != nil || r.isConfirmed() {
+		hasToDo := r.tally.Fail > 0 && s.budget.left(time.Now()) < time.Since(began)
+		if verifyErr != nil || ctx.Err() != nil || r.isConfirmed() || hasToDo {
 			break
 		}
 		s.Note("%s: %s", sizeOf(&f.set, &s.set), next.rate())
@@ -216,6 +218,7 @@ func (r *reproduction) verify(ctx context.Context) error {
 	p.Rules.Delay = r.plan.Rules.Delay
 	for !r.verified() && ctx.Err() == nil {
 		r.Harness.Hasty = r.isStuck(r.failure) && r.tally.Fail > 0 // one whole watch shows that the bank is stuck
+		began := time.Now()
 		results, err := r.runSideBySide(ctx, p)
 		switch {
 		case ctx.Err() != nil:
@@ -225,6 +228,9 @@ func (r *reproduction) verify(ctx context.Context) error {
 		}
 		for _, res := range results {
 			r.count(lastVerdict(p, res), res.Dir)
+		}
+		if isOutOfTime := r.budget.left(time.Now()) < time.Since(began); isOutOfTime && r.tally.Fail > 0 {
+			break
 		}
 	}
 	return nil
