@@ -149,6 +149,9 @@ func (d *cli) build(file, command, dir string) error {
 	defer stop()
 	d.building.Store(true)
 	defer d.building.Store(false)
+	progress := ticking(progressTo(d.stderr))
+	progress("building")
+	defer progress("")
 	switch err := project.Build(ctx, file, command, dir); {
 	case ctx.Err() != nil:
 		return &exitError{result.ExitInterrupted, errors.New("the build was stopped")}

@@ -5,10 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
-	"strings"
 	"time"
 
-	"paxbank/client/support/escape"
 	"paxbank/client/support/shell"
 	"paxbank/internal/child"
 )
@@ -19,8 +17,6 @@ const (
 	buildTimeout = 15 * time.Minute
 	// buildGrace is the time between SIGTERM and SIGKILL for a build that is stopped.
 	buildGrace = 2 * time.Second
-	// maxOutput bounds the output of a build that is kept. Its end has the error.
-	maxOutput = 64 << 10
 )
 
 // Build runs the build command that a file names, if there is one, in a directory. Its output is
@@ -35,9 +31,13 @@ func Build(ctx context.Context, file, command, dir string) error {
 	}
 	timed, cancel := context.WithTimeout(ctx, buildTimeout)
 	defer cancel()
-	out := &tail{}
+	out, err := collectOutput()
+	if err != nil {
+		return err
+	}
+	defer out.pipe.Close()
 	cmd := exec.CommandContext(timed, words[0], words[1:]...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, out, out
+	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, out.pipe, out.pipe
 	build := child.New(cmd)
 	cmd.Cancel, cmd.WaitDelay = build.Terminate, buildGrace
 	if err = build.StartBound(); err == nil {
@@ -59,24 +59,4 @@ func Build(ctx context.Context, file, command, dir string) error {
 		err = start.Err
 	}
 	return fmt.Errorf("%s: the build failed (%s): %w%s", file, command, err, out.text())
-}
-
-// tail keeps the end of what is written to it.
-type tail struct{ kept []byte }
-
-func (t *tail) Write(b []byte) (int, error) {
-	t.kept = append(t.kept, b...)
-	if len(t.kept) > 2*maxOutput {
-		t.kept = append([]byte(nil), t.kept[len(t.kept)-maxOutput:]...)
-	}
-	return len(b), nil
-}
-
-// text returns the output as indented lines.
-func (t *tail) text() string {
-	var b strings.Builder
-	for line := range strings.Lines(strings.TrimSpace(escape.Shown(string(t.kept)))) {
-		b.WriteString("\n    " + escape.Text(strings.TrimSuffix(line, "\n")))
-	}
-	return b.String()
 }
