@@ -1,11 +1,15 @@
 package grade
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
+	"paxbank/client/grade/build"
 	"paxbank/client/grade/disk"
 	"paxbank/client/support/toolchain"
 )
@@ -14,6 +18,8 @@ import (
 type compilers struct {
 	access   toolchain.Access
 	versions toolchain.Versions
+	shell    *toolchain.Shell
+	python   build.Python
 }
 
 // findCompilers takes the compilers from the shell, unless the suite chooses them by its variables.
@@ -27,8 +33,39 @@ func (g *grader) findCompilers() compilers {
 	if g.Suite.SetsEnv("JAVA_HOME") {
 		shell = shell.Without(toolchain.Named("java"))
 	}
-	ask := func(l *toolchain.Language) string { return g.askVersion(l, g.policy(), g.scratch) }
-	return compilers{shell.Access(g.Suite.Versions, g.Suite.Tools), toolchain.NewVersions(shell, g.Suite.Versions, ask)}
+
+	named := g.Suite.Versions
+	access := shell.Access(named, g.Suite.Tools)
+	ask := func(l *toolchain.Language) string { return g.askVersion(l, g.policyWith(access), g.scratch) }
+	return compilers{access: access, versions: toolchain.NewVersions(shell, named, ask), shell: shell}
+}
+
+// compilersFor returns those of the class, with the release of Python that a project asks for if it may have that.
+func (g *grader) compilersFor(src *source) compilers {
+	usual, python := g.compilers(), toolchain.Named("python")
+	release, isDeclared := build.AskedPython(src.root, src.files, src.commands)
+	if release == "" || strings.HasPrefix(usual.versions.Of(python)+".", release+".") {
+		return usual
+	}
+
+	refused := func(why string) compilers {
+		if isDeclared {
+			has := cmp.Or(usual.versions.Of(python), "none")
+			usual.python.Refusal = fmt.Sprintf("Python %s in place of the %s of its .python-version, which %s", has, release, why)
+		}
+		return usual
+	}
+	if !toolchain.Allows(g.Suite.Versions, python, release) || g.Suite.SetsEnv("PATH") {
+		return refused("the suite does not allow")
+	}
+	shell, interpreter := usual.shell.WithPython(context.Background(), g.neutralDir(), release)
+	if shell == nil {
+		return refused("is not installed")
+	}
+
+	access := shell.Access(g.Suite.Versions, g.Suite.Tools)
+	access.Path = build.PythonPath + string(os.PathListSeparator) + access.Path
+	return compilers{access, usual.versions.With(python, shell), shell, build.Python{Interpreter: interpreter}}
 }
 
 // neutralDir returns the directory in which version managers choose the compilers: that of the suite, where staff may
@@ -70,7 +107,7 @@ func CheckCompilers(o Options) (list []Compiler, err error) {
 	}
 
 	versions := g.compilers().versions
-	for _, l := range toolchain.Languages {
+	for _, l := range slices.Concat(toolchain.Languages, toolchain.BuildTools) {
 		list = append(list, Compiler{l.Title, versions.Of(l), versions.AgainstSuite(l), versions.AgainstShell(l)})
 	}
 	return list, nil

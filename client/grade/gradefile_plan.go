@@ -92,7 +92,7 @@ func (f *gradeFile) plan(src *source, again bool) (todo agenda, err error) {
 	f.compare(src.commands, src.supplied)
 	for i := range f.grade.Sections {
 		r := &f.grade.Sections[i]
-		r.Again = r.Again || r.Status.Final() && (again || f.mayHaveLackedATool(r) || f.lostWithAnotherCompiler(r))
+		r.Again = r.Again || r.Status.Final() && (again || f.mayHaveLackedATool(r) || f.lostWithAnotherCompiler(r, src))
 		if slices.Equal(r.Outdated, []string{expectedPart}) {
 			f.class.progress(src.name, "checking stored runs")
 			todo.before = f.last.Score
@@ -120,11 +120,13 @@ func (f *gradeFile) mayHaveLackedATool(r *score.SectionResult) bool {
 }
 
 // lostWithAnotherCompiler reports whether a result has not passed, and its submission now gets another release.
-func (f *gradeFile) lostWithAnotherCompiler(r *score.SectionResult) bool {
+func (f *gradeFile) lostWithAnotherCompiler(r *score.SectionResult, src *source) bool {
 	if r.Verdict == result.Pass || r.Conditions == nil || len(r.Conditions.Versions) == 0 {
 		return false
 	}
-	return f.class.compilers().versions.ChangedSince(r.Conditions.Versions)
+	// A final score that has the class's own Python stands, also if the project asks for another.
+	isFinalWithUsual := r.Score != nil && !f.class.compilers().versions.ChangedSince(r.Conditions.Versions)
+	return !isFinalWithUsual && f.class.compilersFor(src).versions.ChangedSince(r.Conditions.Versions)
 }
 
 // due reports whether a section has to run. docs/reference/grading.md lists the same reasons.

@@ -477,12 +477,14 @@ func (g *grader) hiddenPaths() ([]string, error) {
 }
 
 // policy returns the sandbox of the submission's programs.
-func (g *grader) policy() *sandbox.Policy {
+func (g *grader) policy() *sandbox.Policy { return g.policyWith(g.compilers().access) }
+
+func (g *grader) policyWith(compilers toolchain.Access) *sandbox.Policy {
 	p := &sandbox.Policy{
 		Mode: g.Sandbox, Hidden: g.hidden, Withheld: g.withheld, Visible: g.Suite.Tools,
 		Env: append(g.Machine.Env(g.Suite), g.Suite.Env...), Limits: g.Programs,
 	}
-	g.compilers().access.Show(p)
+	compilers.Show(p)
 	return p
 }
 

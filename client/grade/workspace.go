@@ -12,7 +12,9 @@ import (
 	"paxbank/client/grade/machine"
 	"paxbank/client/grade/score"
 	"paxbank/client/grade/store"
+	"paxbank/client/support/escape"
 	"paxbank/client/support/sandbox"
+	"paxbank/client/support/textfmt"
 )
 
 // workspace has the copy of a source, in which it is built and from which its programs run.
@@ -39,11 +41,14 @@ func (g *grader) newWorkspace(src *source, again bool) (*workspace, error) {
 		return nil, err
 	}
 	w := &workspace{class: g, temp: temp, began: time.Now()}
+	own := g.compilersFor(src)
 	w.copy = &build.Copy{
 		Name: src.name, Root: src.root, Files: src.files, Beside: src.beside, Commands: src.commands, Suite: cmp.Or(g.snapshot, g.Suite),
 		Dependencies: g.Dependencies, Fetch: g.Fetch, FetchOnly: g.FetchOnly, Again: again,
 		Scratch: temp, Logs: g.resultDir(src.name), Machine: g.Machine, Factor: g.factor, Turns: &g.machine,
-		ClassScratch: g.scratch, Compilers: g.compilers().versions, Policy: g.policy, Overloaded: w.delayed, StandIn: g.standInBuild,
+		ClassScratch: g.scratch, Compilers: own.versions, Python: own.python, Overloaded: w.delayed, StandIn: g.standInBuild,
+		Policy:   func() *sandbox.Policy { return g.policyWith(own.access) },
+		Note:     func(text string) { g.Note("%s: %s", escape.Text(src.name), textfmt.OneLine(text)) },
 		Progress: func(text string) { g.progress(src.name, text) },
 	}
 	return w, nil
@@ -106,7 +111,7 @@ func (w *workspace) delayed() error {
 
 // nodePolicy returns the sandbox of the programs of the built copy.
 func (w *workspace) nodePolicy() *sandbox.Policy {
-	tests, p := w.class.Suite, w.class.policy()
+	tests, p := w.class.Suite, w.copy.Policy()
 	p.Work, p.WorkReadOnly = w.copy.Work, true
 	p.Env = append(p.Env, machine.NodeEnv(tests)...)
 	p.Limits.Memory = cmp.Or(tests.Limits.Memory, p.Limits.Memory)

@@ -144,8 +144,7 @@ func (c *Copy) buildOnce(ctx context.Context, supplier *deps.Supplier, args []st
 
 func (c *Copy) runCommand(ctx context.Context, supplier *deps.Supplier, args []string) (buildRun, error) {
 	c.Progress("building")
-	limit := min(c.Suite.Limits.Build, c.Suite.Limits.Submission)
-	step := sandbox.Step{Args: args, Log: filepath.Join(c.Logs, buildLog), Timeout: machine.Scaled(limit, c.Factor)}
+	step := sandbox.Step{Args: args, Log: filepath.Join(c.Logs, buildLog), Timeout: c.buildLimit()}
 	if c.FetchOnly { // the other belongs to the grade
 		step.Log = filepath.Join(c.Logs, "fetch-"+buildLog)
 	}
@@ -165,4 +164,8 @@ func (c *Copy) runCommand(ctx context.Context, supplier *deps.Supplier, args []s
 // plain returns an output of the copy's programs as it is in every sandbox, and without colours.
 func (c *Copy) plain(output string) string {
 	return strings.ReplaceAll(plainOutput(output), c.Work, sandbox.WorkDir)
+}
+
+func (c *Copy) buildLimit() time.Duration {
+	return machine.Scaled(min(c.Suite.Limits.Build, c.Suite.Limits.Submission), c.Factor)
 }

@@ -29,6 +29,8 @@ type Copy struct {
 	Fetch, FetchOnly bool
 	// Again builds anew, although the same build has been kept among the Dependencies.
 	Again bool
+	// ForTrial: no grade rests on the build, so a cached one serves although it has lacked something.
+	ForTrial bool
 	// Scratch gets the copy, and Logs the logs of fetching and building.
 	Scratch, Logs string
 	ClassScratch  string // gets what all submissions share
@@ -36,11 +38,13 @@ type Copy struct {
 	Factor        float64 // by which limits are extended
 	Turns         *machine.Turns
 	Compilers     toolchain.Versions // of its sandbox
+	Python        Python
 	// Policy returns a new sandbox for a program of the submission.
 	Policy func() *sandbox.Policy
 	// Overloaded returns an error if a timeout says nothing about the submission.
 	Overloaded func() error
-	Progress   func(string)
+	// Note takes what is worth a line.
+	Progress, Note func(string)
 	// StandIn, if set, takes the place of the download proxy and the build command, for the simulator.
 	StandIn func(context.Context, *Copy) (outcome deps.Outcome, output string, err error)
 

@@ -2,6 +2,7 @@ package build
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -11,6 +12,7 @@ import (
 	"paxbank/client/grade/suite"
 	"paxbank/client/support/crashlog"
 	"paxbank/client/support/sandbox"
+	"paxbank/client/support/textfmt"
 	"paxbank/client/support/toolchain"
 )
 
@@ -132,13 +134,26 @@ func (c *Copy) judgeBuild(run buildRun) error {
 	}
 	otherCause := []score.Reason{dependencyReason(c.Fetch), score.AbsentModule, score.SlowBuild, score.BadCommand}
 	lacksOtherTool := compilerSigns.MatchString(held.Detail)
-	if compiler != "" && !slices.Contains(otherCause, held.Reason) && !lacksOtherTool {
-		how += " with " + compiler
+	if !slices.Contains(otherCause, held.Reason) && !lacksOtherTool {
+		how += c.withTools(compiler, run.output, f.first)
+	}
+	if c.Python.Refusal != "" && c.mainLanguage() == toolchain.Named("python") && held.Reason != score.OtherVersion {
+		how += "; " + c.Python.Refusal
 	}
 	return &HeldError{
 		score.HeldError{Reason: held.Reason, Detail: how + quoted(held.Detail, c.Printed)},
 		failureOf(cmp.Or(strings.TrimSpace(run.output), held.Detail, how), c.ownNames()),
 	}
+}
+
+// withTools names the program that has refused a build, for the end of a sentence. That is a build tool if no compiler
+// has reported an error.
+func (c *Copy) withTools(compiler, output string, first *compileError) string {
+	if tool := toolchain.Refuser(output); tool != nil && first == nil && c.Compilers.Of(tool) != "" {
+		both := tool.Title + " " + c.Compilers.Of(tool) + textfmt.If(compiler != "", " and %s", compiler)
+		return fmt.Sprintf(" with %s (an older %s may accept it)", both, tool.Title)
+	}
+	return textfmt.If(compiler != "", " with %s", compiler)
 }
 
 // compilerOf names the compiler that has reported an error, or without one that of most files. settled reports

@@ -20,7 +20,7 @@ const (
 	archivesDir = "builds"
 	// maxArchived is for all of them, in bytes. When it is reached, new builds are not kept. Replacing the oldest would
 	// remove each one just before a grading of the class comes to it.
-	maxArchived = 10 << 30
+	maxArchived = 64 << 30
 	// archiveLife outlasts the describing and grading of a class, and its appeals.
 	archiveLife = 14 * 24 * time.Hour
 	// diskReserve stays free for results and running programs, in bytes.
@@ -48,8 +48,7 @@ func (a archive) write(ctx context.Context, kept keptBuild, work string, limit i
 	if err != nil {
 		return err
 	}
-	room := limit - removeExpired(dir)
-	room = min(room, machine.ReadSpace(dir).Free-diskReserve)
+	room := roomIn(dir, limit)
 	return atomicfile.Write(string(a), 0o660, func(w io.Writer) error {
 		// The format keeps exact times, by which build tools decide what is up to date.
 		cmd := tar(ctx, work, "--create", "--format=posix", "--sparse", ".")
@@ -63,6 +62,23 @@ func (a archive) write(ctx context.Context, kept keptBuild, work string, limit i
 		_, err := io.WriteString(cmd.Stdout, archiveEnd)
 		return err
 	})
+}
+
+// roomIn returns how many more bytes the archives of a directory may take.
+func roomIn(dir string, limit int64) int64 {
+	return max(0, min(limit-removeExpired(dir), machine.ReadSpace(dir).Free-diskReserve))
+}
+
+// JavaBuildSize is the size in bytes of a cached Java project with gRPC. Other languages take less.
+const JavaBuildSize = 300 << 20
+
+// Room returns how many more bytes the cached builds among some dependencies may take.
+func Room(dependencies string) int64 {
+	dir := filepath.Join(dependencies, archivesDir)
+	if errors.Join(os.MkdirAll(filepath.Dir(dependencies), 0o775), os.MkdirAll(dir, 0o770)) != nil {
+		return 0
+	}
+	return roomIn(dir, maxArchived)
 }
 
 // open returns the description of the build, and a file that is read up to its copy.

@@ -1,7 +1,6 @@
 package build
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"io"
@@ -11,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/grade/deps"
 	"paxbank/client/grade/disk"
 	"paxbank/client/grade/suite"
 	"paxbank/client/support/sandbox"
@@ -19,25 +17,6 @@ import (
 
 func hashOf(values ...any) string {
 	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%#v", values)))
-}
-
-// key returns a hash of all that the build of a fresh copy depends on, besides the submission and the registries.
-func (c *Copy) key() (string, error) {
-	needs, err := deps.Needs(c.Work, c.startText())
-	if err != nil {
-		return "", err
-	}
-	provided, err := c.Suite.HashProvided()
-	if err != nil {
-		return "", err
-	}
-	policy, self := c.Policy(), sha256.New()
-	program, _ := os.Executable() // it is known where there is a sandbox
-	stamp(self, program)
-	return hashOf(
-		c.Commands.Build, needs, provided, cmp.Or(c.Beside, c.Files).Hash, c.Suite.PythonPackages, c.Suite.Downloads, c.Suite.Limits,
-		policy.Env, policy.Limits, c.Machine.Model, disk.Abs(c.Dependencies), installed(policy, c.Suite.Tools), self.Sum(nil),
-	), nil
 }
 
 // packageLists change when a library of the system is installed.
@@ -52,13 +31,8 @@ func Tools(policy *sandbox.Policy, s *suite.Suite) string {
 }
 
 func installed(policy *sandbox.Policy, tools []string) []byte {
-	sum, files, shown := sha256.New(), slices.Clone(packageLists), policy.Shown()
-	for _, dir := range filepath.SplitList(policy.Path()) {
-		real := resolved(dir)
-		isShown := liesIn(shown, dir) || slices.ContainsFunc(shown, func(file string) bool { return filepath.Dir(file) == real })
-		if !filepath.IsAbs(dir) || policy.Mode != sandbox.None && !isShown {
-			continue
-		}
+	sum, files := sha256.New(), slices.Clone(packageLists)
+	for _, dir := range shownPath(policy) {
 		for _, pattern := range append([]string{"*"}, libraries...) {
 			found, _ := filepath.Glob(filepath.Join(disk.GlobEscape.Replace(dir), pattern)) // the pattern is valid
 			files = append(files, found...)
@@ -69,6 +43,25 @@ func installed(policy *sandbox.Policy, tools []string) []byte {
 			stamp(sum, file)
 		}
 	}
+
+	stampTools(sum, tools)
+	return sum.Sum(nil)
+}
+
+// shownPath returns the directories of PATH in which a sandbox finds programs of this machine.
+func shownPath(policy *sandbox.Policy) (dirs []string) {
+	shown := policy.Shown()
+	for _, dir := range filepath.SplitList(policy.Path()) {
+		real := resolved(dir)
+		isShown := liesIn(shown, dir) || slices.ContainsFunc(shown, func(file string) bool { return filepath.Dir(file) == real })
+		if filepath.IsAbs(dir) && (policy.Mode == sandbox.None || isShown) {
+			dirs = append(dirs, dir)
+		}
+	}
+	return dirs
+}
+
+func stampTools(sum io.Writer, tools []string) {
 	for _, tool := range tools {
 		_ = filepath.WalkDir(resolved(disk.Abs(tool)), func(file string, e fs.DirEntry, err error) error {
 			if err == nil && !e.IsDir() {
@@ -77,7 +70,11 @@ func installed(policy *sandbox.Policy, tools []string) []byte {
 			return nil
 		})
 	}
-	return sum.Sum(nil)
+}
+
+func isProgram(file string) bool {
+	info, err := os.Stat(file)
+	return err == nil && info.Mode().IsRegular()
 }
 
 func stamp(sum io.Writer, file string) {

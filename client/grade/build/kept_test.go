@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -26,7 +27,8 @@ func TestMain(m *testing.M) {
 type keeper struct {
 	*testing.T
 	Copy
-	last string // the mark of the last build
+	last  string // the mark of the last build
+	notes string // of the last build
 }
 
 func newKeeper(t *testing.T, script string) *keeper {
@@ -59,6 +61,8 @@ func (k *keeper) must(err error) {
 func (k *keeper) expect(runs bool, when string) {
 	k.Helper()
 	c := k.Copy
+	k.notes = ""
+	c.Note = func(text string) { k.notes += text }
 	files, err := intake.Scan(c.Root, c.Suite.Limits)
 	k.must(err)
 	c.Files, c.Scratch, c.Logs = files, k.TempDir(), k.TempDir()
@@ -90,24 +94,37 @@ func TestABuildIsKeptWhileNothingChanges(t *testing.T) {
 	k.expect(true, "at first")
 	k.Commands.Console = "build: 'sh build.sh ''go build'''\nstart: ./bank\nnext: client"
 	k.expect(false, "with a description")
+	k.Commands.Build += " # tool"
+	k.Commands.Console = "start: ./bank\nservers: cargo run"
+	k.expect(true, "with Cargo")
+	for name, change := range map[string]func(){
+		"another program":  write(filepath.Join(kit, "bin")),
+		"a library":        write(filepath.Join(kit, "lib", "python3", "site-packages")),
+		"the servers":      func() { k.Commands.Console = "start: java -cp client/target Main" },
+		"a generous limit": func() { k.Suite.Limits.Build *= 2 },
+	} {
+		change()
+		k.expect(false, "after a change of "+name)
+	}
 	for _, change := range []struct {
-		name  string
-		apply func()
+		name, reason string
+		apply        func()
 	}{
-		{"files", write(k.Root)},
-		{"tools", write(tools)},
-		{"a program", write(filepath.Join(kit, "bin"))},
-		{"a library", write(filepath.Join(kit, "lib", "python3", "site-packages"))},
-		{"provide", write(provided)},
-		{"student", func() { k.Name = "bob" }},
-		{"command", func() { k.Commands.Build += " all" }},
-		{"start", func() { k.Commands.Console = "start: cargo run" }},
-		{"env", func() { k.Suite.Env = []string{"A=b"} }},
-		{"limits", func() { k.Suite.Limits.Build *= 2 }},
-		{"archive", func() { k.must(os.Truncate(string(k.archive()), 2000)) }},
+		{"files", "", write(k.Root)},
+		{"tools", "`tools` has changed", write(tools)},
+		{"its program", "`tool` has changed", func() { testenv.WriteFiles(t, kit, map[string]string{"bin/tool": "newer"}) }},
+		{"provide", "provides has changed", write(provided)},
+		{"student", "", func() { k.Name = "bob" }},
+		{"command", "command has changed", func() { k.Commands.Build += " all" }},
+		{"start", "needs `cargo`", func() { k.Commands.Console = "start: cargo run" }},
+		{"env", "`env` has changed", func() { k.Suite.Env = []string{"A=b"} }},
+		{"archive", "cannot be read", func() { k.must(os.Truncate(string(k.archive()), 2000)) }},
 	} {
 		change.apply()
 		k.expect(true, "after a change of "+change.name)
+		if !strings.Contains(k.notes, change.reason) {
+			t.Errorf("after a change of %s, the reason is %q", change.name, k.notes)
+		}
 		k.expect(false, "with the same "+change.name)
 	}
 	k.Again = true
@@ -131,6 +148,9 @@ func TestABuildThatMissedADownloadIsNotKept(t *testing.T) {
 	k.Suite.Downloads = []string{registry.URL}
 	k.expect(true, "at first")
 	k.expect(true, "without Fetch")
+	k.ForTrial = true
+	k.expect(false, "for a trial")
+	k.ForTrial = false
 	k.Fetch = true
 	for _, code := range []int64{http.StatusForbidden, http.StatusNotFound, http.StatusOK} {
 		status.Store(code)

@@ -100,10 +100,18 @@ func (c *Copy) Versions() map[string]string {
 	return versions
 }
 
+// refusal says which release of a language the project asks for in vain, or returns "".
+func (c *Copy) refusal(l *toolchain.Language) string {
+	if l.Name != "python" {
+		return ""
+	}
+	return c.Python.Refusal
+}
+
 // otherVersion says how the sandbox differs from the suite or the shell in a language of the submission, or returns "".
 func (c *Copy) otherVersion() string {
 	for _, l := range c.languages() {
-		if other := cmp.Or(c.Compilers.AgainstSuite(l), c.Compilers.AgainstShell(l)); other != "" {
+		if other := cmp.Or(c.refusal(l), c.Compilers.AgainstSuite(l), c.Compilers.AgainstShell(l)); other != "" {
 			return other
 		}
 	}
@@ -122,7 +130,7 @@ func (c *Copy) lacksVersion() string {
 		if own := c.ownInterpreter(l); own != "" {
 			againstSuite = c.Compilers.InterpreterAgainstSuite(l, own)
 		}
-		if other := cmp.Or(againstSuite, c.Compilers.AgainstShell(l)); other != "" {
+		if other := cmp.Or(c.refusal(l), againstSuite, c.Compilers.AgainstShell(l)); other != "" {
 			return other
 		}
 	}

@@ -34,6 +34,12 @@ func (c *Copy) Prepare(context.Context) (err error) {
 	if err = errors.Join(err, provide(c.Suite.Provide, c.Work), c.copyBeside()); err != nil {
 		return err
 	}
+	if c.Python.Interpreter != "" {
+		if err := c.usePython(); err != nil {
+			return err
+		}
+		repairs = append(repairs, "it gets "+filepath.Base(c.Python.Interpreter)+", as it asks")
+	}
 	if c.withBash {
 		if err := c.useBash(); err != nil {
 			return err

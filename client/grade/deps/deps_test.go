@@ -453,7 +453,7 @@ func TestAGoModuleThatWasNotFoundIsAskedForAgain(t *testing.T) {
 // BenchmarkSecondBuild builds a starter, and then the same for a classmate. It uses the registries of this machine.
 // Its smallest size is a project with one package from a stand-in.
 func BenchmarkSecondBuild(b *testing.B) {
-	builds := files{"go": "go build -o bin/ .", "java": "mvn --quiet --batch-mode compile"}
+	builds := files{"go": "go build -o bin/ .", "java": "java Build.java"}
 	for _, language := range testenv.Sizes("go", "java") {
 		b.Run(language, func(b *testing.B) {
 			dir, project := b.TempDir(), files{}

@@ -47,9 +47,10 @@ func TestNeedsOfAStart(t *testing.T) {
 	for start, want := range (files{
 		"start: python3 client/a.py\nnext: go": "python",
 		"cd lab3 && sh ../run.sh 7":            "lab3/\nmvn exec:java",
+		"java -cp lab3/target/classes Main":    "",
 		"go run -race . 1; go run . 2":         "-race\ngo run",
 	}) {
-		if got, err := Needs(work, start); strings.TrimSpace(got) != want {
+		if got, err := DemandsOf(work, "", start); strings.Join(got.Needs, "\n") != want {
 			t.Errorf("%q needs %q, %v; want %q", start, got, err, want)
 		}
 	}

@@ -3,9 +3,10 @@ package deps
 import (
 	"os"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // startSigns match all in a start command that a supplier acts on, besides Maven's goals and the names of folders.
@@ -40,7 +41,7 @@ func (s *source) needsOf(start string) string {
 	words := word.FindAllString(start, -1)
 	for _, file := range s.files {
 		folder := path.Base(path.Dir(file))
-		if folder != "." && projectFile.MatchString(path.Base(file)) && slices.Contains(words, folder) {
+		if folder != "." && slices.Contains(words, folder) && mattersForStart(path.Base(file), start) {
 			needs = append(needs, folder+"/")
 		}
 	}
@@ -48,14 +49,51 @@ func (s *source) needsOf(start string) string {
 	return "\n" + strings.Join(slices.Compact(needs), "\n") + "\n"
 }
 
-// Needs returns all of a Request's Start that changes what becomes of a fresh copy.
-func Needs(work, start string) (string, error) {
+// mattersForStart reports whether a start can need more of a project file than the build has fetched. For Maven,
+// Gradle and Cargo, that is so only if it calls them.
+func mattersForStart(name, start string) bool {
+	switch {
+	case name == "pom.xml":
+		return mavenCommand.MatchString(start)
+	case strings.Contains(name, ".gradle"):
+		return gradleCommand.MatchString(start)
+	case name == "Cargo.toml":
+		return cargoCommand.MatchString(start)
+	}
+	return projectFile.MatchString(name)
+}
+
+// Demands is what the commands of a project ask of a fresh copy.
+type Demands struct {
+	// Needs has all of the start that changes what becomes of the copy. A copy with more serves too.
+	Needs []string
+	// Words are those of the build and of its scripts, sorted.
+	Words []string
+}
+
+// DemandsOf takes the Build and the Start of a Request.
+func DemandsOf(work, build, start string) (Demands, error) {
 	root, err := os.OpenRoot(work)
 	if err != nil {
-		return "", err
+		return Demands{}, err
 	}
 	defer root.Close()
-	return newSource(root, "", start).start, nil
+
+	s := newSource(root, build, start)
+	words := word.FindAllString(s.build, -1)
+	slices.Sort(words)
+	needs := strings.FieldsFunc(s.start, func(r rune) bool { return r == '\n' })
+	return Demands{Needs: needs, Words: slices.Compact(words)}, nil
+}
+
+// Beyond returns the first need that a copy with some others lacks, or "".
+func (d Demands) Beyond(provided []string) string {
+	for _, need := range d.Needs {
+		if !slices.Contains(provided, need) {
+			return need
+		}
+	}
+	return ""
 }
 
 // declaresDependencies reports whether the copy or the suite may name something to install.

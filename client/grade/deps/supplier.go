@@ -205,6 +205,7 @@ func (s *Supplier) execute(ctx context.Context, step sandbox.Step) (Outcome, err
 		step.Excused = s.proxy.Waited
 	}
 	start, excused := time.Now(), step.Excused()
+	defer s.watchWheels(step.Log)()
 	end, err := sandbox.Execute(ctx, step)
 	o := Outcome{End: end, Took: max(time.Since(start)-(step.Excused()-excused), 0)}
 	if s.proxy != nil {

@@ -6,10 +6,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // installation is where the shell has a program.
@@ -55,9 +57,9 @@ var tools = []*tool{
 	{"node", "node", "bin/node bin/np[mx] bin/corepack include/node lib/node_modules/npm lib/node_modules/corepack", locateNode},
 	{"rustc", "rust", "bin/cargo* bin/rust* lib/rustlib libexec/rust* lib/libLLVM* lib/librustc* lib/libstd-*", locateRust},
 	{"gcc", "gcc", "bin/*gcc* bin/*[cg]++* bin/cc bin/cpp include/c++ lib/gcc libexec/gcc lib*/*.spec" + gccLibraries, locateGCC},
-	{"mvn", "", "bin boot conf lib", locateBy("boot/plexus-*")},
-	{"gradle", "", "bin lib", locateBy("lib/gradle-*")},
-	{"cmake", "", "bin/cmake bin/cpack bin/ctest share/cmake-*", locateBy("share/cmake-*")},
+	{"mvn", "", "bin boot conf lib", locateOrAsk("boot/plexus-*", mavenHome)},
+	{"gradle", "", "bin lib", locateOrAsk("lib/gradle-*", gradleHome)},
+	{"cmake", "", "bin/cmake bin/cpack bin/ctest share/cmake-*", locateOrAsk("share/cmake-*", cmakePrefix)},
 }
 
 func locateGo(ask asker, i *installation) {
@@ -148,7 +150,8 @@ func Find(ctx context.Context, dir string) *Shell {
 // System returns a shell without compilers of its own, for a suite that chooses them itself.
 func System() *Shell { return &Shell{only: withoutPackages(nil)} }
 
-func (t *tool) find(ctx context.Context, dir string) installation {
+// find runs the tool in a directory, with some more variables.
+func (t *tool) find(ctx context.Context, dir string, env ...string) installation {
 	i := installation{tool: t}
 	program, err := exec.LookPath(t.program)
 	if err != nil {
@@ -158,6 +161,7 @@ func (t *tool) find(ctx context.Context, dir string) installation {
 	t.locate(func(args ...string) string {
 		cmd := exec.CommandContext(ctx, program, args...)
 		cmd.Dir, cmd.WaitDelay = dir, time.Second
+		cmd.Env = slices.Concat(cmd.Environ(), []string{showJavaSettings}, env)
 		output, err := cmd.CombinedOutput()
 		if err != nil {
 			return ""

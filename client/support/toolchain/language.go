@@ -8,9 +8,10 @@ package toolchain
 
 import (
 	"path"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // Language is one whose version a suite can name.
@@ -34,6 +35,30 @@ var Languages = []*Language{
 	{"node", "Node.js", "26", ".js .jsx .mjs .cjs .ts .tsx .mts .cts", word(`node|np[mx]`), "node --version"},
 	{"rust", "Rust", "1.100", ".rs", word(`cargo|rustc`), "rustc --version"},
 	{"gcc", "GCC", "16", ".c .cc .cpp .cxx .h .hh .hpp", word(`gcc|g\+\+|cmake`), "gcc -dumpfullversion"},
+}
+
+// BuildTools have versions as languages do, but a suite cannot name them.
+var BuildTools = []*Language{
+	{Name: "maven", Title: "Maven", command: "mvn --batch-mode --version | grep 'Apache Maven'"},
+	{Name: "gradle", Title: "Gradle", command: "gradle --version | grep '^Gradle '"},
+	{Name: "cmake", Title: "CMake", command: "cmake --version | grep 'cmake version'"},
+}
+
+// refusals match what each build tool prints when it ends a build.
+var refusals = map[string]*regexp.Regexp{
+	"maven":  regexp.MustCompile(`(?m)^\[ERROR\] .*(?:Maven|\[Help 1\])`),
+	"gradle": regexp.MustCompile(`(?m)^FAILURE: Build `),
+	"cmake":  regexp.MustCompile(`(?m)^CMake Error`),
+}
+
+// Refuser returns the build tool that has ended a build with this output, or nil.
+func Refuser(output string) *Language {
+	for _, tool := range BuildTools {
+		if refusals[tool.Name].MatchString(output) {
+			return tool
+		}
+	}
+	return nil
 }
 
 // word matches one of some programs as a whole word of a command.

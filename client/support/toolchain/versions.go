@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -25,9 +26,16 @@ type Versions struct {
 // NewVersions returns the versions that ask reports. named are those of the suite.
 func NewVersions(shell *Shell, named map[string]string, ask func(*Language) string) Versions {
 	v := Versions{shell: *shell, named: named, inSandbox: map[*Language]func() string{}, ask: ask}
-	for _, l := range Languages {
+	for _, l := range slices.Concat(Languages, BuildTools) {
 		v.inSandbox[l] = sync.OnceValue(func() string { return ask(l) })
 	}
+	return v
+}
+
+// With returns the versions of a sandbox that has the compiler of one language from another shell.
+func (v Versions) With(l *Language, shell *Shell) Versions {
+	v.shell, v.inSandbox = *shell, maps.Clone(v.inSandbox)
+	v.inSandbox[l] = func() string { return shell.version(l) }
 	return v
 }
 
