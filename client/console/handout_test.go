@@ -183,3 +183,18 @@ func TestHeaderOfTheProjectStays(t *testing.T) {
 		}
 	}
 }
+
+func TestSetNumberInEveryRow(t *testing.T) {
+	for given, want := range map[string]string{
+		"Set,Tx,Live\r\n1,\"(1, 2, 3)\",[n1]\r\n,F(n1),\r\n,,\r\n10,(4),[n1]\r\n,(5),": "Set,Tx,Live\r\n1,\"(1, 2, 3)\",[n1]\r\n1,F(n1),\r\n,,\r\n10,(4),[n1]\r\n10,(5),",
+		"\"1\";(4);\"[n1\n, n2]\"\n\"\";(5);\n":                                        "\"1\";(4);\"[n1\n, n2]\"\n\"1\";(5);\n",
+	} {
+		got := handout.WithSetInEveryRow([]byte(given))
+		if string(got) != want || handout.HasSetInEveryRow([]byte(given)) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+	if !handout.HasSetInEveryRow([]byte("1,(4),[n1]\n1,(5),\n2,(6),[n1]\n")) {
+		t.Error("a number in every row is not seen")
+	}
+}

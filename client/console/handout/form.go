@@ -5,8 +5,9 @@ import (
 	"cmp"
 	"encoding/csv"
 	"fmt"
-	"regexp"
 	"slices"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 var header = regexp.MustCompile(`\A\s*[^\d\n]*\pL[^\d\n]*\n`)
@@ -36,6 +37,9 @@ func Differences(own, given []byte) (found []string) {
 		if inOwn := trait.pattern.Match(own); inOwn != trait.pattern.Match(given) {
 			found = append(found, fmt.Sprintf("only %s has %s", holder[inOwn], trait.name))
 		}
+	}
+	if HasSetInEveryRow(own) && !bytes.Equal(given, WithSetInEveryRow(given)) {
+		found = append(found, "only its own has the number of the set in every row, as `set_numbers: every_row` would give it")
 	}
 	return found
 }

@@ -6,9 +6,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/console/handout"
 )
@@ -74,9 +75,17 @@ func (o *Options) ownTestFile() []byte {
 // OtherForm says how the project's own test file differs in form from the test set that replaces it, or returns "".
 func OtherForm(o Options) string {
 	own := o.ownTestFile()
-	differences := handout.Differences(own, handout.WithHeaderOf(own, o.TestSet))
+	differences := handout.Differences(own, handout.WithHeaderOf(own, o.givenTestSet()))
 	if len(own) == 0 || differences == nil {
 		return ""
 	}
 	return fmt.Sprintf("the test set replaces the project's file %q, which has another form: %s", o.Console.TestSet, strings.Join(differences, ", "))
+}
+
+// givenTestSet returns the test set in the form that the description asks for.
+func (o *Options) givenTestSet() []byte {
+	if o.Console.SetInEveryRow {
+		return handout.WithSetInEveryRow(o.TestSet)
+	}
+	return o.TestSet
 }

@@ -2,8 +2,9 @@ package operator
 
 import (
 	"fmt"
-	"regexp"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/support/sandbox"
 )
@@ -14,6 +15,7 @@ type promptGoal struct {
 	done   *regexp.Regexp // must be printed as well
 	mayEnd bool           // the program may end instead
 
+	isStart     bool // the wait goes on while the program works, unless the description has a deadline
 	noExtension bool // Options.Extension does not apply
 	endsSet     bool // Options.AwaitsEverySet applies
 	// mayTakeLong: a right program may be silent for long, so no stall is reported.

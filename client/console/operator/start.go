@@ -46,7 +46,7 @@ const (
 // last run still block a port.
 func startProcesses(ctx context.Context, o Options) (*Session, error) {
 	o.Topology = cmp.Or(o.Topology, topology.Default())
-	o.TestSet = handout.Compact(o.TestSet)
+	o.TestSet = handout.Compact(o.givenTestSet())
 	if o.Progress == nil {
 		o.Progress = func(string) {}
 	}

@@ -179,7 +179,7 @@ func (s *starter) leadToFirstSet(ctx context.Context) error {
 		return nil
 	}
 
-	if err := s.waiter.awaitPrompt(ctx, s.processes.client, promptGoal{what: "the first prompt"}); err != nil {
+	if err := s.waiter.awaitPrompt(ctx, s.processes.client, promptGoal{what: "the first prompt", isStart: true}); err != nil {
 		return inField("prompt", err)
 	}
 	if err := s.load(ctx); err != nil || description.RunsFirst {

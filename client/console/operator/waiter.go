@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/console/transcript"
 	"paxbank/client/record"
 	"paxbank/client/record/events"
 	"paxbank/internal/clock"
@@ -132,7 +133,12 @@ func (w *waiter) limitOf(prompt *promptWait, waited time.Duration) WaitLimit {
 func (w *waiter) awaitWithExtension(ctx context.Context, prompt *promptWait, isOver condition) error {
 	t, goal := prompt.at, prompt.goal
 	waiting, deadline := newStandstill(t, goal.what, prompt), w.options.Console.Deadline
-	err := w.untilLimit(ctx, waiting, deadline, isOver)
+	var err error
+	if goal.isStart && deadline == transcript.DefaultDeadline {
+		deadline, err = w.whileStarting(ctx, waiting, isOver)
+	} else {
+		err = w.untilLimit(ctx, waiting, deadline, isOver)
+	}
 	readsTerminal := func() bool { return w.processes.input(t) == awaited }
 	if _, late := errors.AsType[*TimeoutError](err); !late || !w.extends(goal, readsTerminal) {
 		return err
@@ -146,6 +152,29 @@ func (w *waiter) awaitWithExtension(ctx context.Context, prompt *promptWait, isO
 		w.hung = w.processes.input(t) != awaited
 	}
 	return err
+}
+
+// whileStarting waits beyond the deadline while a program works on its start. It returns the limit that it came to.
+func (w *waiter) whileStarting(ctx context.Context, waiting *standstill, isOver condition) (time.Duration, error) {
+	var activity Activity
+	var looked time.Time
+	observing := func() (bool, error) {
+		if time.Since(looked) >= longSilence {
+			looked = time.Now()
+			output, _ := waiting.at.sinceTyped()
+			activity.Observe(looked, output, w.processes.host.Busy())
+		}
+		return isOver()
+	}
+
+	for limit := w.options.Console.Deadline; ; limit += activityPeriod {
+		err := w.untilLimit(ctx, waiting, limit, observing)
+		_, isLate := errors.AsType[*TimeoutError](err)
+		asksSomething := isLate && w.processes.input(waiting.at) == awaited
+		if !isLate || asksSomething || !activity.GoesOn() || limit >= MaxStart {
+			return limit, err
+		}
+	}
 }
 
 // extends reports whether a wait goes on after the deadline. A program that reads its terminal may be asking a question

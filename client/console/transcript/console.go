@@ -1,10 +1,11 @@
 package transcript
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 
 	"paxbank/client/input/testset"
 )
@@ -50,6 +51,8 @@ type Console struct {
 	OpenPorts []int
 	// TestSet is the path from which the program reads the test set, if that is fixed.
 	TestSet string
+	// SetInEveryRow: the program gets the number of a set also in the rows that continue it.
+	SetInEveryRow bool
 	// RestartEachSet: with fresh sets, every set gets new processes.
 	RestartEachSet bool
 

@@ -1,9 +1,10 @@
 package transcript
 
 import (
-	"regexp"
 	"strings"
 	"time"
+
+	"paxbank/internal/lazy/regexp"
 
 	"go.yaml.in/yaml/v4"
 
@@ -14,7 +15,7 @@ import (
 var consoleFields = strings.Fields(`build start prompt next first_set ask answers deadline replicas set item node balance view
 	dir env setup processes servers port open_ports testset restart ready load type read_from
 	done silence on_timeout timeout settle tables read outcome performance listening forms confirmed numbering
-	accounts between_sets`)
+	accounts between_sets set_numbers`)
 
 // ParseConsole reads the description of a console. The error lists everything that is wrong, with
 // lines.
@@ -61,6 +62,7 @@ func (r *consoleReader) choices(c *Console) {
 	c.ChangedOnly = choice("tables", "all", "changed") == "changed"
 	c.RunsFirst = choice("first_set", "typed", "runs") == "runs" || c.RunsFirst
 	c.OneReplica = choice("replicas", "all", "one") == "one"
+	c.SetInEveryRow = choice("set_numbers", "as_written", "every_row") == "every_row"
 	c.Unconfirmed = choice("confirmed", "yes", "no") == "no"
 
 	r.file.Choice(r.f, "numbering", (*string)(&c.numbering),

@@ -78,7 +78,8 @@ func (m commandMaker) withNames(s *step) (lines Command, item, node string) {
 		lines = append(lines, word.ReplaceAllStringFunc(line, func(w string) string {
 			position++
 			isBareNumber := w == line && isNumber(w)
-			if slices.Contains(s.setLines, i) || isBareNumber && setWords.MatchString(asked) {
+			choosesSetOfFile := strings.Contains(line, TestSetPlace) && position > 1 && m.isSetNumber(w)
+			if slices.Contains(s.setLines, i) || isBareNumber && setWords.MatchString(asked) || choosesSetOfFile {
 				return setPlace
 			}
 
@@ -92,6 +93,10 @@ func (m commandMaker) withNames(s *step) (lines Command, item, node string) {
 		}))
 	}
 	return lines, found.item, found.node
+}
+
+func (m commandMaker) isSetNumber(w string) bool {
+	return slices.ContainsFunc(m.run.Sets, func(set *testset.Set) bool { return strconv.Itoa(set.Number) == w })
 }
 
 // arguments are the item and the node that a command has named so far.

@@ -1,6 +1,9 @@
 package transcript
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // way is a guess at how a program runs its sets.
 type way struct {
@@ -39,16 +42,18 @@ func (w way) runningFirst() way {
 // waysToRun returns how the recording may have run its sets, if ask is the command for balances.
 func (l *learner) waysToRun(ask *step) (ways []way) {
 	fields, commands := l.dialogue(ask)
-	if runsItsSet := ask.lines.Has(setPlace) && commands == nil; runsItsSet { // every question would run it again
+	runsItsSet := ask.lines.Has(setPlace) && (commands == nil || ask.lines.Has(TestSetPlace)) || l.isGivenNext(ask)
+	if runsItsSet { // every question would run it again
 		return nil
 	}
 	if typed := l.typedFields(commands); typed != nil {
 		return []way{{fields: append(fields, typed...), next: l.usualTransfer(commands), typed: true, runsFirst: true, commands: commands}}
 	}
 
+	hasGivenNext := slices.ContainsFunc(commands, l.isGivenNext)
 	for _, next := range commands {
 		asksForBalance := (next.item != "" || next.node != "") && l.nodesShown(next, true) > 0
-		if next.process != "" || asksForBalance {
+		if !l.isGivenNext(next) && (hasGivenNext || next.process != "" || asksForBalance) {
 			continue
 		}
 		w := way{next: next, fields: fields, commands: commands, plausible: l.signsOfNext(next)}
@@ -59,7 +64,7 @@ func (l *learner) waysToRun(ask *step) (ways []way) {
 		first.plausible++
 		ways = append(ways, w, first)
 	}
-	if slices.ContainsFunc(ways, l.clearlyRunsSets) {
+	if hasGivenNext || slices.ContainsFunc(ways, l.clearlyRunsSets) {
 		return ways
 	}
 
@@ -70,6 +75,16 @@ func (l *learner) waysToRun(ask *step) (ways []way) {
 		noNext.fields[len(fields)] = guess("next", none, "nothing was typed to run a set")
 	}
 	return append(ways, noNext)
+}
+
+// isGivenNext reports whether a command is the one that the person has given as `next`. No guess overrules that.
+func (l *learner) isGivenNext(s *step) bool {
+	if l.base.Next == "" {
+		return false
+	}
+	anyNumber := func(line string) string { return digits.ReplaceAllLiteralString(line, setPlace) }
+	typed := s.typed[len(s.typed)-1]
+	return typed == l.base.Next || strings.Contains(l.base.Next, setPlace) && anyNumber(typed) == anyNumber(l.base.Next)
 }
 
 // signsOfNext scores a command as the one that runs sets. Its name, and an answer such as "Set 2:", count more
@@ -108,7 +123,8 @@ func (l *learner) latestSetIn(text string) (number int) {
 func (l *learner) clearlyRunsSets(w way) bool {
 	label, later := w.next.label(), l.commands[l.position(w.next)+1:]
 	again := slices.ContainsFunc(later, func(s step) bool { return s.same(w.next) })
-	return again && nextWords.MatchString(label) && !printWords.MatchString(label)
+	namesFileAndSet := w.next.lines.Has(TestSetPlace) && w.next.lines.Has(setPlace)
+	return namesFileAndSet || again && nextWords.MatchString(label) && !printWords.MatchString(label)
 }
 
 // partsBySet returns the answers to ask, by the position of the set that a way puts them in.
