@@ -1,7 +1,6 @@
 package bench
 
 import (
-	"math"
 	"slices"
 	"time"
 
@@ -12,8 +11,6 @@ import (
 // minCommittedShare is the share of a uniform workload that must commit. Below it, the
 // rates measure rejected operations rather than work.
 const minCommittedShare = 0.99
-
-
 
 // A bank is behind the schedule if it answers less than minAnsweredShare of the operations that
 // are due, and at least minBacklog too few: some are in flight at any moment.

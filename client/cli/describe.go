@@ -65,13 +65,7 @@ func (c *describeCommand) run(d *cli) (int, error) {
 	code, err := x.all(ctx, names)
 	x.unattended.end()
 	if x.sources != nil {
-		again := []string{invoked.Name(), "grade", "--suite", c.Suite}
-		if c.Results != "results" {
-			again = append(again, "--results", c.Results)
-		}
-		if c.Fetch {
-			again = append(again, "--fetch")
-		}
+		again := commandForClass("grade", c.Suite, c.Results, c.Fetch)
 		d.note("Grade with:")
 		fmt.Fprintln(d.stderr, escape.CommandLine(append(again, x.sources...)))
 	}
@@ -270,4 +264,16 @@ func (x *describing) save(opened *grade.Opened, text string, done ...string) (in
 		}
 	}
 	return result.ExitPass, nil
+}
+
+// commandForClass returns a command that works on the same class, and builds in the same way.
+func commandForClass(name, suite, results string, fetch bool) []string {
+	args := []string{invoked.Name(), name, "--suite", suite}
+	if results != "results" {
+		args = append(args, "--results", results)
+	}
+	if fetch {
+		args = append(args, "--fetch")
+	}
+	return args
 }

@@ -61,7 +61,7 @@ func (w *workshop) project() describe.Project {
 	read := func(name string) (string, error) { return describe.ReadIn(o.Root, name) }
 	return describe.Project{
 		Name: o.Name, Files: o.Files, Read: read, Source: w.source, MayTry: true,
-		UsualBuild: o.Build, Known: o.Console, Build: w.build,
+		UsualBuild: o.Build, Known: o.Console, Build: w.build, Searched: o.Searched(),
 	}
 }
 
@@ -70,9 +70,9 @@ func (w *workshop) serves(command, description string) bool {
 	if w.policy == nil || w.command != command {
 		return false
 	}
-	has, hasErr := deps.Needs(w.policy.Work, w.description)
-	needs, needsErr := deps.Needs(w.policy.Work, description)
-	return hasErr == nil && needsErr == nil && has == needs
+	built, builtErr := deps.DemandsOf(w.policy.Work, "", w.description)
+	wanted, wantedErr := deps.DemandsOf(w.policy.Work, "", description)
+	return builtErr == nil && wantedErr == nil && wanted.Beyond(built.Needs) == ""
 }
 
 // build builds a new copy as grading would, unless the latest serves.
@@ -93,7 +93,7 @@ func (w *workshop) build(ctx context.Context, command, description string) (*san
 	w.used, w.command, w.description = true, command, description
 	w.policy, err = w.opened.Built(ctx, command, description)
 	if failed, is := errors.AsType[failedBuild](err); is {
-		err = &describe.FailedBuild{Cause: failed.Cause(), Output: failed.Output()}
+		err = &describe.FailedBuild{Cause: failed.Cause(), Output: failed.Output(), LacksDownload: failed.LacksDownload()}
 	}
 	return w.policy, err
 }
@@ -103,11 +103,15 @@ type failedBuild interface {
 	error
 	Cause() string
 	Output() string
+	LacksDownload() bool
 }
 
 // buildAhead builds with the command that will be tried first. If that fails, it is built again in the person's sight.
 func (w *workshop) buildAhead(ctx context.Context) {
 	o := w.opened
+	if o.Searched() != nil { // its build is cached, or fails
+		return
+	}
 	if command := cmp.Or(w.source.LikelyBuild(), o.Build); command != "" {
 		_, _ = w.build(ctx, command, transcript.WithFields(o.ConsoleText, transcript.TextField("build", "")))
 	}

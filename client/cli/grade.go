@@ -146,11 +146,23 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 	if o.AddsJobs() && len(o.Submissions) > 1 {
 		d.note("more projects run at once when the processors are idle")
 	}
+	began := time.Now()
 	class, err := grade.Run(ctx, o)
 	if class == nil {
 		return result.ExitUsage, errors.Join(startError(err), c.pending(suite, notGraded+"the grader cannot start"))
 	}
-	return c.print(d, class, err)
+	if err == nil && c.Gradescope == "" {
+		err = prepareClass(ctx, d, o, class, began)
+	}
+	code, err := c.print(d, class, err)
+	if grade.ToPrepare(class) != nil && c.Gradescope == "" && c.Shard == "" {
+		d.note("Describe the projects that wait with:")
+		fmt.Fprintln(d.stderr, escape.CommandLine(commandForClass("describe", c.Suite, c.Results, c.Fetch)))
+	}
+	if ctx.Err() != nil {
+		code = result.ExitInterrupted
+	}
+	return code, err
 }
 
 // noteRecordedBanks names the banks that sections take from their expected files.

@@ -49,6 +49,7 @@ type Opened struct {
 	// Root is the directory of the unpacked project. It is the Folder of what was handed in, which may be ".".
 	Root, Folder string
 	class        *grader
+	classDir     string // that of the real class
 	source       *source
 	reserved     io.Closer // the sandbox, if only one may use it at a time
 }
@@ -59,7 +60,7 @@ func OpenSubmission(o Options, name string) (_ *Opened, err error) {
 	if name, err = o.collectOne(name); err != nil {
 		return nil, err
 	}
-	opened := &Opened{Name: name, Description: o.Suite.DescriptionOf(name), class: newGrader(o)}
+	opened := &Opened{Name: name, Description: o.Suite.DescriptionOf(name), class: newGrader(o), classDir: o.Dir}
 	opened.class.hidesCount = true
 	defer func() {
 		if err != nil {
@@ -216,6 +217,7 @@ func Undescribed(o Options) (names []string) {
 			names = append(names, g.Submission)
 		}
 	}
+	ReadyFirst(o.Dir, names)
 	return names
 }
 
@@ -240,7 +242,13 @@ func (o *Options) collectOne(name string) (string, error) {
 	} else if !known {
 		paths = []string{name}
 	}
-	switch err := o.Collect(paths, "auto"); {
+	quiet := *o
+	if known { // its grading has said how it was read
+		quiet.Note = nil
+	}
+	err := quiet.Collect(paths, "auto")
+	o.Submissions, o.collected = quiet.Submissions, quiet.collected
+	switch {
 	case err != nil:
 		return "", err
 	case known && slices.Contains(o.Submissions, name):
@@ -261,6 +269,7 @@ func (o *Opened) Built(ctx context.Context, command, start string) (*sandbox.Pol
 	if err != nil {
 		return nil, err
 	}
+	work.copy.ForTrial = true
 	if err := work.copy.Prepare(ctx); err != nil {
 		return nil, err
 	}
@@ -302,6 +311,12 @@ func (e *buildError) Cause() string {
 		return "it needs downloads: add --fetch"
 	}
 	return held.Error()
+}
+
+// LacksDownload reports whether the build may work once it gets a download.
+func (e *buildError) LacksDownload() bool {
+	held, isHeld := errors.AsType[*build.HeldError](e.error)
+	return isHeld && (held.Reason == score.NotFetched || held.Reason == score.DownloadFailed)
 }
 
 // withBuildLog adds the log to the error of a build that has printed something.

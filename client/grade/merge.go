@@ -100,12 +100,21 @@ func (g *grader) take(ctx context.Context, dir string, isShard bool) error {
 		if err != nil {
 			return err
 		}
-		if err := file.combine(theirs, from); err != nil {
+		if err := errors.Join(file.combine(theirs, from), g.takeSearch(dir, e.Name(), filepath.Base(to))); err != nil {
 			return err
 		}
 	}
 	g.Progress("")
 	return nil
+}
+
+// takeSearch copies the search for a submission's commands, if it has one. Its logs stay where they are.
+func (g *grader) takeSearch(dir, name, ourName string) error {
+	found := store.ReadSearch(dir, name)
+	if found == nil {
+		return nil
+	}
+	return store.WriteSearch(g.Dir, ourName, found)
 }
 
 // isAnother reports whether two grades have nothing in common but a name that no site has given.

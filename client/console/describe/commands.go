@@ -45,18 +45,18 @@ func (s *Recorder) completeCommands(ctx context.Context) error {
 // askCommands asks for the commands that the draft lacks. A script that answers on a pipe cannot see a suggestion, so
 // its empty answers keep their meaning, and paxbank searches only if they leave the client without a command.
 func (s *Recorder) askCommands(ctx context.Context) error {
-	found := finding{recipe: s.usual()}
+	found := recipe.Record{Recipe: s.usual()}
 	switch {
 	case s.Keyboard.Person && s.MayTry:
-		found = s.search(ctx)
+		found = s.findCommands(ctx)
 	case s.Keyboard.Person:
-		found.recipe.Build = cmp.Or(s.UsualBuild, s.Source.LikelyBuild())
+		found.Recipe.Build = cmp.Or(s.UsualBuild, s.Source.LikelyBuild())
 	}
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
 
-	if found.prompts && found.obstacle == nil {
+	if found.Result == recipe.Works {
 		s.say(s.Out, "%s", howToAnswer)
 	} else {
 		s.showProject()
@@ -64,10 +64,10 @@ func (s *Recorder) askCommands(ctx context.Context) error {
 		s.say(s.Out, "%s %s", howToAnswer, besides)
 	}
 	given := s.Draft.given()
-	err := s.ask(ctx, given.Build == "", given.Servers == nil, found.recipe)
+	err := s.ask(ctx, given.Build == "", given.Servers == nil, found.Recipe)
 	if errors.Is(err, errNoClient) && s.MayTry {
-		if found = s.search(ctx); found.prompts {
-			err = s.Draft.take(found.recipe)
+		if found = s.findCommands(ctx); found.Prompts() {
+			err = s.Draft.take(found.Recipe)
 		}
 		s.showObstacle(found)
 	}

@@ -27,6 +27,8 @@ type Project struct {
 	// Source suggests its commands. MayTry lets paxbank run them without asking.
 	Source *recipe.Project
 	MayTry bool
+	// Searched is a search that was made beforehand and still holds, or nil.
+	Searched *recipe.Record
 	// UsualBuild is the command that would build it, and Known the description that it would run by. Both may be empty.
 	UsualBuild string
 	Known      *transcript.Console

@@ -15,7 +15,8 @@ import (
 	"paxbank/internal/topology"
 )
 
-// Limit is the time that each step of a start gets. Nine Java servers need half of it on two processors.
+// Limit is the time that each step of a start gets, unless it still works then.
+// Nine Java servers need half of it on two processors.
 const Limit = 90 * time.Second
 
 const poll = 250 * time.Millisecond
@@ -62,6 +63,7 @@ type watch struct {
 
 	printed           int
 	active, notAsking time.Time
+	activity          operator.Activity
 }
 
 // await takes the error with which the start has ended.
@@ -91,7 +93,10 @@ func (w *watch) look() state {
 	s.bank = bankOf(w.steps, w.nodes, w.endpointsOf, w.host.Endpoints(supervisor.AllPrograms))
 	text := string(w.session.Text())
 	s.end = text[max(0, len(text)-1):]
-	if len(text) != w.printed || w.host.Busy() {
+	isBusy := w.host.Busy()
+	w.activity.Observe(time.Now(), text, isBusy)
+	s.works = w.activity.GoesOn()
+	if len(text) != w.printed || isBusy {
 		w.printed, w.active = len(text), time.Now()
 	}
 	if w.host.Input(w.host.started[clientIn(w.steps)]) != supervisor.InputAwaited {

@@ -26,6 +26,8 @@ func QuoteOf(output, path string) Quote {
 	return Quote{Lines: crashlog.FirstError(escape.Shown(output)), Path: path}
 }
 
+const wholeLog = "The whole log: "
+
 // maxLine is the length in runes beyond which a line is a dump of data.
 const maxLine = 300
 
@@ -41,7 +43,7 @@ func (q Quote) String() string {
 	for _, line := range q.Lines {
 		text += "\n    " + escape.Text(textfmt.Cut(line, maxLine))
 	}
-	return text + "\nThe whole log: " + q.Path
+	return text + "\n" + wholeLog + q.Path
 }
 
 // outputIn returns the beginning of a process's log. One that could not be started has none.

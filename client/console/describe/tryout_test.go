@@ -32,6 +32,7 @@ func TestVerdicts(t *testing.T) {
 	for want, changes := range map[string][]func(*state){
 		open: {
 			func(s *state) {},
+			func(s *state) { s.elapsed, s.works = 2*Limit, true },
 			func(s *state) { s.asking = steady / 2 },
 			func(s *state) { s.end, s.idle = ".", long },
 			func(s *state) { s.asking, s.idle, s.bank.Seen = long, long, 1 },
@@ -62,10 +63,11 @@ func TestVerdicts(t *testing.T) {
 		"Server n1 did not start (no c)": {
 			func(s *state) { s.processes, s.startErr = s.processes[:server], errors.New("no c") },
 		},
-		"The client crashed":                           {func(s *state) { s.asking, s.processes[client].crashed = long, true }},
-		"The client ended before it asked for input":   {func(s *state) { s.processes[client].exit = sandbox.Success }},
-		"The client did not ask for input within 20 s": {func(s *state) { s.idle, s.elapsed = standstill, standstill }},
-		"The client did not ask for input within 90 s": {func(s *state) { s.elapsed = Limit }},
+		"The client crashed":                            {func(s *state) { s.asking, s.processes[client].crashed = long, true }},
+		"The client ended before it asked for input":    {func(s *state) { s.processes[client].exit = sandbox.Success }},
+		"The client did not ask for input within 20 s":  {func(s *state) { s.idle, s.elapsed = standstill, standstill }},
+		"The client did not ask for input within 600 s": {func(s *state) { s.elapsed, s.works = operator.MaxStart, true }},
+		"The client did not ask for input within 90 s":  {func(s *state) { s.elapsed = Limit }},
 	} {
 		for i, change := range changes {
 			s := state{processes: make([]process, len(steps)), elapsed: long, bank: Bank{Seen: 9, nodes: 9, Sight: "the programs listen on 1 port"}}

@@ -80,6 +80,8 @@ type state struct {
 	// elapsed is the time since the client's start, asking that for which it has read its terminal, and idle that
 	// for which no process has worked and the client has been silent.
 	elapsed, asking, idle time.Duration
+	// works: the programs print progress, or compute.
+	works bool
 }
 
 type process struct {
@@ -124,6 +126,7 @@ func judge(steps []step, s state) (_ *Failure, decided bool) {
 	// Some programs look for input from time to time, and not every system tells who reads a terminal.
 	showsPrompt := s.end != "" && s.end != "\n" && s.end != "." && s.idle >= 2*steady
 	waitsForInput := s.asking >= steady || showsPrompt
+	isOutOfTime := s.elapsed >= Limit && !s.works || s.elapsed >= operator.MaxStart
 	switch console := steps[at]; {
 	case s.sandboxErr != nil:
 		return failed(console, "was stopped: %v", s.sandboxErr), true
@@ -136,11 +139,11 @@ func judge(steps []step, s state) (_ *Failure, decided bool) {
 	case waitsForInput:
 		// Servers may listen late. A client that is alone and idle is not about to start any.
 		isAloneAndIdle := len(steps) == 1 && s.idle >= 2*steady
-		if max(s.asking, s.idle) >= standstill || isAloneAndIdle || s.elapsed >= Limit {
+		if max(s.asking, s.idle) >= standstill || isAloneAndIdle || isOutOfTime {
 			reason := fmt.Sprintf("The client waits for input, but %s, and the bank has %s", s.bank.Sight, textfmt.Count(s.bank.nodes, "node"))
 			return &Failure{NoServers: true, Reason: reason}, true
 		}
-	case s.idle >= standstill || s.elapsed >= Limit:
+	case s.idle >= standstill || isOutOfTime:
 		return failed(console, "did not ask for input within %.0f s", s.elapsed.Seconds()), true
 	}
 	return nil, false

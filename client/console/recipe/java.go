@@ -3,9 +3,10 @@ package recipe
 import (
 	"io/fs"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 const (
@@ -31,9 +32,10 @@ func classOf(one *program) string {
 }
 
 // withClassPath returns the command of a Java program. The class path has folders of the project.
-func withClassPath(one *program, classPath ...string) func(dir string) string {
+func (p *Project) withClassPath(one *program, classPath ...string) func(dir string) string {
+	java := append([]string{"java"}, p.javaFlags()...)
 	return func(dir string) string {
-		return words("java", "-cp", strings.Join(relatives(dir, classPath), ":"), classOf(one))
+		return words(java...) + " " + words("-cp", strings.Join(relatives(dir, classPath), ":"), classOf(one))
 	}
 }
 
@@ -44,7 +46,7 @@ func (p *Project) mavenBuilds() (all []toolchain) {
 		programs := p.programsOf(java, root, files, entries)
 		for _, one := range programs {
 			target := path.Join(p.nearest("pom.xml", one.file), "target")
-			one.command = withClassPath(one, target+"/classes", target+"/dependency/*")
+			one.command = p.withClassPath(one, target+"/classes", target+"/dependency/*")
 		}
 		all = append(all, toolchain{root: root, build: mavenBuild, programs: programs, size: len(files)})
 	}
@@ -103,7 +105,7 @@ func (p *Project) javac() []toolchain {
 	files, entries := p.sources(java, ".")
 	programs := p.programsOf(java, ".", files, entries)
 	for _, one := range programs {
-		one.command = withClassPath(one, classPath...)
+		one.command = p.withClassPath(one, classPath...)
 	}
 	build := `find . -name '*.java' ! -path '*/test/*' -exec ` +
 		words("javac", "-d", "classes", "-cp", strings.Join(classPath, ":")) + " '{}' +"

@@ -107,12 +107,13 @@ func (p *Project) furtherParts(t toolchain, client *program) (all []*part) {
 // options combines arguments with working directories. A second choice of either comes before a third.
 func (p *Project) options(t toolchain, one *program, arguments []string, isClient bool) (all []option) {
 	arguments, dirs := distinct(arguments), p.workingDirs(t.root, one)
+	settings := strings.Join(p.variablesOf(one), " ")
 	for rank := range len(arguments) + len(dirs) {
 		for d, dir := range dirs {
 			if d > rank || rank-d >= len(arguments) {
 				continue
 			}
-			command := strings.TrimSpace(one.command(dir) + " " + arguments[rank-d])
+			command := strings.TrimSpace(settings + " " + one.command(dir) + " " + arguments[rank-d])
 			o := option{build: one.build, dir: dir, command: inDir(dir, command)}
 			if isClient && !takesTestSet(command) {
 				o.testSet = p.fixedTestSet(dir, one)

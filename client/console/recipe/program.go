@@ -2,9 +2,10 @@ package recipe
 
 import (
 	"path"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 type program struct {
@@ -25,6 +26,8 @@ type program struct {
 	// documented: the instructions start it, with these arguments.
 	documented bool
 	arguments  []string
+	// assignments are the variables that they write in front of it.
+	assignments []string
 }
 
 // What the source of a program shows, in any of the languages.
@@ -94,6 +97,7 @@ func (one *program) document(instructions []string) {
 		if at := slices.IndexFunc(all, one.isNamedBy); at >= 0 && !buildCommand.MatchString(line) {
 			rest := slices.DeleteFunc(all[at+1:], goFile.MatchString)
 			one.documented, one.arguments = true, append(one.arguments, strings.Join(rest, " "))
+			one.assignments = append(one.assignments, variables.FindString(line))
 		}
 	}
 }

@@ -3,22 +3,23 @@ package recipe
 import (
 	"cmp"
 	"io/fs"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // Recipe has the commands of a description. One without Start is only built, to see which programs that makes.
 type Recipe struct {
-	Build string
+	Build string `json:"build,omitempty"`
 	// Processes start in this order, before the servers.
-	Processes []string
+	Processes []string `json:"processes,omitempty"`
 	// Servers is run once for each node.
-	Servers string
+	Servers string `json:"servers,omitempty"`
 	// Start starts the client.
-	Start string
+	Start string `json:"start,omitempty"`
 	// TestSet is the fixed path from which the client reads its test set.
-	TestSet string
+	TestSet string `json:"testset,omitempty"`
 }
 
 // Starts returns the commands in the order in which they run after the build.
@@ -53,20 +54,30 @@ type attempt struct {
 	failure Failure
 }
 
-// wrongCommand is an error that says more about a guess than about the project.
-var wrongCommand = regexp.MustCompile(`(?i)usage|unrecognized|not defined|no such file|not found|NotFound|` +
-	`could not find|cannot find|No module named|out of range|OutOfBounds|invalid literal|NumberFormat|required`)
+// These errors say more about a guess than about the project.
+var (
+	wrongArguments = regexp.MustCompile(`(?i)usage|unrecognized|not defined|out of range|OutOfBounds|invalid literal|NumberFormat`)
+	wrongPlace     = regexp.MustCompile(`(?i)no such file|not found|NotFound|could not find|cannot find|No module named|required`)
+)
 
 // weight is higher for a failure that tells more about what keeps the project from starting.
 func (a *attempt) weight() int {
 	if a == nil {
 		return -1
 	}
-	f := a.failure
-	isReal := f.Step == BuildStep || f.Doubtful != nil || !wrongCommand.MatchString(f.Output)
-	// A try that has reached the prompt beats all others, and the more it has brought up the better.
-	progress := 4 + f.Seen + len(a.recipe.Starts())
-	return points(2, isReal) + points(1, f.Step != BuildStep) + points(progress, f.NoServers)
+	switch f := a.failure; {
+	case f.NoServers: // it has reached the prompt, and the more it has brought up the better
+		return 5 + f.Seen + len(a.recipe.Starts())
+	case f.Step == BuildStep:
+		return 2
+	case f.Doubtful != nil:
+		return 3
+	case wrongArguments.MatchString(f.Output):
+		return 0
+	case wrongPlace.MatchString(f.Output):
+		return 1
+	}
+	return 3
 }
 
 // isOfServers reports whether a process that starts before the client has failed.
@@ -83,7 +94,9 @@ type Search struct {
 	supplies     supplies
 	failedBuilds []string
 
-	last, obstacle *attempt
+	// obstacle is the most telling failure of the plans that have ended, and pending that of the part which has
+	// failed last in the present one.
+	last, pending, obstacle *attempt
 }
 
 // LikelyBuild returns the build of the most likely recipe, or "".
@@ -149,6 +162,7 @@ func (s *Search) recipe(p plan) (r Recipe) {
 	builds := []string{p.build}
 	for _, part := range p.parts {
 		o := part.options[0]
+		o.command = s.supplies.withModulePath(o.dir, o.command)
 		builds = append(builds, o.build)
 		switch {
 		case part.role == clientRole:
@@ -203,6 +217,7 @@ func (s *Search) Failed(f Failure) {
 		return
 	}
 	part.failure, part.options = weightier(part.failure, s.last), part.options[1:]
+	s.pending = part.failure
 	if len(part.options) == 0 {
 		s.obstacle, s.plans = weightier(s.obstacle, part.failure), s.plans[1:]
 	}
@@ -219,6 +234,6 @@ func weightier(earlier, later *attempt) *attempt {
 // Obstacle returns the failure that most likely keeps the project from starting, with its recipe. If nothing has
 // failed, it has no Err.
 func (s *Search) Obstacle() (Recipe, Failure) {
-	a := cmp.Or(s.obstacle, s.last, &attempt{})
+	a := cmp.Or(s.obstacle, s.pending, s.last, &attempt{})
 	return a.recipe, a.failure
 }

@@ -4,9 +4,10 @@ import (
 	"cmp"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/lazy/regexp"
 )
 
 // supplies are what a project had on its author's machine, and has turned out to lack here. The build adds them.
@@ -15,6 +16,8 @@ type supplies struct {
 	packages []string
 	// folders were empty or ignored, so the archive does not have them.
 	folders []string
+	// modulePath has the folders in which Python has to look for the project's own modules.
+	modulePath []string
 	// approved are packages to which a person has agreed.
 	approved []string
 }
@@ -35,13 +38,44 @@ func (s *supplies) steps() (all []string) {
 
 // add reports whether the output of a program that has started in a folder asks for something new.
 func (s *supplies) add(p *Project, dir, output string) bool {
-	before := len(s.packages) + len(s.folders)
+	before := s.count()
 	if before < maxSupplies {
 		packages, _ := p.missingPackages(output, s.approved)
 		s.packages = distinct(append(s.packages, packages...))
 		s.folders = distinct(append(s.folders, p.missingFolders(dir, output)...))
+		s.modulePath = distinct(append(s.modulePath, p.foldersOfModules(output)...))
 	}
-	return len(s.packages)+len(s.folders) > before
+	return s.count() > before
+}
+
+func (s *supplies) count() int { return len(s.packages) + len(s.folders) + len(s.modulePath) }
+
+// withModulePath returns a command that starts in a folder, with PYTHONPATH if Python needs that. An editor often sets
+// it on a student's machine.
+func (s *supplies) withModulePath(dir, command string) string {
+	program := strings.TrimPrefix(command, strings.TrimSuffix(inDir(dir, "."), "."))
+	if s.modulePath == nil || !strings.HasPrefix(variables.ReplaceAllString(program, ""), "python") {
+		return command
+	}
+	value := ""
+	for _, folder := range s.modulePath {
+		value += strings.TrimSuffix("$PWD/"+relative(dir, folder), "/.") + ":"
+	}
+	return inDir(dir, `PYTHONPATH="`+value+`$PYTHONPATH" `+program)
+}
+
+// plainPath needs no quotes of its own.
+var plainPath = regexp.MustCompile(`^[\w ./-]+$`)
+
+// foldersOfModules returns the folders that have the project's own modules which an output misses.
+func (p *Project) foldersOfModules(output string) (all []string) {
+	for _, module := range captures(missingModule, output) {
+		own := regexp.MustCompile(`^(?:(.*?)/)?` + module + `(?:/.*)?\.py$`)
+		for _, file := range first(1, p.matching(own)) {
+			all = append(all, cmp.Or(capture(own, file), "."))
+		}
+	}
+	return filter(all, plainPath.MatchString)
 }
 
 var missingModule = regexp.MustCompile(`No module named '([a-zA-Z]\w*)`)

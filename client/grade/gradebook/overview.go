@@ -62,7 +62,7 @@ func (c *Class) Overview() *overview.Class {
 			row.Sections, row.NotJudged = append(row.Sections, ran), append(row.NotJudged, notJudged(&g.Sections[i])...)
 		}
 		row.Stale, row.Doubts = g.Score != nil && g.Stale() != "", slices.Concat(failedTwice(g), doubts(g), doubtfulLosses(g), notSearched(g))
-		attention := Attention(g)
+		attention := cmp.Or(c.searched(g), Attention(g))
 		if attention == noPoints && doubtfulLosses(g) != nil { // it is listed with what may have cost them
 			attention = score.Review{}
 		}
