@@ -53,7 +53,9 @@ async def main():
     logging.getLogger("grpc._cython.cygrpc").addFilter(worth_logging)
     if hasattr(signal, "SIGQUIT"):  # with it, paxbank asks where a node hangs
         signal.signal(signal.SIGQUIT, print_tasks)
-        faulthandler.register(signal.SIGQUIT, chain=True, max_threads=100_000)
+        # max_threads is new in Python 3.15, and some libraries need an older one.
+        limit = {"max_threads": 100_000} if sys.version_info >= (3, 15) else {}
+        faulthandler.register(signal.SIGQUIT, chain=True, **limit)
     node = Node(args.id, args.data)
     # By default, gRPC cancels calls at random once 1,000 are waiting. paxbank keeps thousands in flight.
     server = grpc.aio.server(options=[

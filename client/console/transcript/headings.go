@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"paxbank/internal/lazy/regexp"
 )
@@ -106,7 +107,7 @@ func (s *splitting) accepted(offered mention) bool {
 	}
 
 	// If this program prints its tables last, and the set before has shown none yet, they are still to come.
-	return s.at < 0 || !s.tablesLast || s.hasBalances(s.parts[s.sets[s.at]])
+	return s.at < 0 || s.tablesLast == nil || !s.tablesLast() || s.hasBalances(s.parts[s.sets[s.at]])
 }
 
 func (s *splitting) hasBalances(parts []Part) bool {
@@ -118,7 +119,9 @@ func (s *splitting) findNames(text string) {
 	s.named = s.console.mentions(text)
 	for _, m := range slices.Backward(s.named) {
 		if m.kind != offer {
-			s.tablesLast = s.hasBalances([]Part{{Text: strings.Join(strings.SplitAfter(text, "\n")[m.line:], "")}})
+			s.tablesLast = sync.OnceValue(func() bool { // reading is slow, and a single set does not need it
+				return s.hasBalances([]Part{{Text: strings.Join(strings.SplitAfter(text, "\n")[m.line:], "")}})
+			})
 			return
 		}
 	}

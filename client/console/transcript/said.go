@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"paxbank/internal/lazy/regexp"
 
@@ -93,7 +94,7 @@ func indexTransfers(set *testset.Set, n *names) transferIndex {
 // namedIn returns the positions of the transfers that a line names. Other words may stand between theirs.
 func (x transferIndex) namedIn(line string) (positions []int) {
 	line = zeroFraction.ReplaceAllString(withoutTimes(line), "$1")
-	words := slices.DeleteFunc(word.FindAllString(line, -1), func(w string) bool {
+	words := slices.DeleteFunc(strings.FieldsFunc(line, separatesWords), func(w string) bool {
 		return !x.names.isItemName(w) && !isNumber(w)
 	})
 	for i, w := range words { // a program with its own names may also quote the test set
@@ -151,3 +152,5 @@ func (c *Console) Answer(parts []Part) string {
 	}
 	return ""
 }
+
+func separatesWords(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsNumber(r) }

@@ -90,7 +90,7 @@ type splitting struct {
 	found   bool      // something typed was found
 	parts   map[int][]Part
 	// tablesLast: the tables of the last set come after all that is said about it.
-	tablesLast bool
+	tablesLast func() bool
 	// rest are the lines of the last command that were not typed yet.
 	rest Command
 }

@@ -2,6 +2,7 @@ package transcript
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"paxbank/internal/lazy/regexp"
@@ -25,7 +26,17 @@ var (
 	span = regexp.MustCompile(`[(\[](?:\pL?\d+ ?(?:[-–]|to|\.\.\.?) ?\pL?\d+|\p{Lu}[-–]\p{Lu})[)\]]`)
 )
 
-func withoutTimes(line string) string { return times.ReplaceAllString(line, "") }
+// withoutTimes searches each word alone, which is much quicker. No time has a blank.
+func withoutTimes(line string) string {
+	if !times.MatchString(line) {
+		return line
+	}
+	words := strings.Split(line, " ")
+	for i, w := range words {
+		words[i] = times.ReplaceAllString(w, "")
+	}
+	return strings.Join(words, " ")
+}
 
 // Gist returns a line without colours and times, so that a repeated message can be recognised.
 func Gist(line string) string { return withoutTimes(visible(Plain(line))) }
@@ -40,7 +51,9 @@ type token struct {
 // tokens splits a line into words, numbers and signs.
 func tokens(line string) (all []token) {
 	line = simplified(line)
-	for _, at := range lexeme.FindAllStringIndex(line, -1) {
+	places := lexemesOf(line)
+	all = slices.Grow(all, len(places))
+	for _, at := range places {
 		text := line[at[0]:at[1]]
 		if name, marked := strings.CutPrefix(text, "@"); marked && !isNumber(name) { // 21@n1, unlike a port
 			text = name

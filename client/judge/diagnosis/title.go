@@ -91,6 +91,8 @@ func (d *describer) titleOfLock(expl *explanation, call int) string {
 	lockMayBeRight := e.failedChecks(onnodes.KindCleanEnd) == nil
 
 	switch {
+	case !seenAtTheEnd && len(expl.calls) == 0: // only a wait of the runner shows it
+		return "a node does not finish a two-phase commit"
 	case !seenAtTheEnd: // the lock may have been released later
 		return "a command fails at a lock that should be free"
 	case lockMayBeRight:

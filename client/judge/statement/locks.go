@@ -55,7 +55,7 @@ func (r nodeReader) addLocks() {
 		failedCleanEnd := slices.ContainsFunc(l.failed, func(f finding.Finding) bool {
 			return f.Kind == onnodes.KindCleanEnd && f.Node == n.ID
 		})
-		if failedCleanEnd {
+		if failedCleanEnd || r.keptBankBusy(n) {
 			r.addLocksOf(n)
 		}
 	}
@@ -69,6 +69,16 @@ func (r nodeReader) addLocks() {
 			a.lock = nil
 		}
 	}
+}
+
+// keptBankBusy reports whether a node ends with prepared transfers, and the set has failed while it waited for those of
+// its cluster.
+func (r nodeReader) keptBankBusy(n *record.Node) bool {
+	l := r.ledger
+	waitedInVain := func(p record.Problem) bool {
+		return p.Reason == outcome.OpenTransactions && p.Watched > 0 && slices.Contains(p.Clusters, n.Cluster)
+	}
+	return n.Prepared > 0 && l.index.LiveAndConnected(n.ID) && len(l.failed) > 0 && slices.ContainsFunc(l.set.Problems, waitedInVain)
 }
 
 // isLocked reports whether the account's item is left locked at the end of the set.

@@ -7,12 +7,39 @@ import (
 	"regexp"
 	"strings"
 	"sync"
+	"sync/atomic"
 )
 
 // Regexp is a pattern.
 type Regexp struct {
 	source   string
 	compiled func() *regexp.Regexp
+
+	uses      atomic.Int32
+	automaton atomic.Pointer[automaton] // or nil
+}
+
+// usesBeforeAutomaton spares most patterns the time and the memory of one.
+const usesBeforeAutomaton = 100
+
+// search returns matched, unmatched, or undecided if only the standard library can tell.
+func (re *Regexp) search(text string) *state {
+	if a := re.automaton.Load(); a != nil {
+		return a.search(text)
+	}
+	if re.uses.Add(1) == usesBeforeAutomaton {
+		re.compiled() // it must be valid
+		re.automaton.Store(newAutomaton(re.source))
+	}
+	return undecided
+}
+
+// ifMayMatch returns none for a text that has no match, and otherwise what find returns.
+func ifMayMatch[T any](re *Regexp, text string, none T, find func(*regexp.Regexp) T) T {
+	if re.search(text) == unmatched {
+		return none
+	}
+	return find(re.compiled())
 }
 
 // inTest makes a test program find every pattern that is wrong, whether it uses it or not.
@@ -20,7 +47,7 @@ var inTest = strings.HasSuffix(os.Args[0], ".test")
 
 // MustCompile returns a pattern that panics at its first use if it is wrong.
 func MustCompile(source string) *Regexp {
-	re := &Regexp{source, sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(source) })}
+	re := &Regexp{source: source, compiled: sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(source) })}
 	if inTest {
 		re.compiled()
 	}
@@ -33,7 +60,7 @@ func Compile(source string) (*Regexp, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Regexp{source, func() *regexp.Regexp { return compiled }}, nil
+	return &Regexp{source: source, compiled: func() *regexp.Regexp { return compiled }}, nil
 }
 
 // The rest is as in the standard library.
@@ -46,30 +73,41 @@ func (re *Regexp) String() string { return re.source }
 
 func (re *Regexp) Match(b []byte) bool { return re.compiled().Match(b) }
 
-func (re *Regexp) MatchString(s string) bool { return re.compiled().MatchString(s) }
-
-func (re *Regexp) FindString(s string) string { return re.compiled().FindString(s) }
-
-func (re *Regexp) FindStringIndex(s string) []int { return re.compiled().FindStringIndex(s) }
-
-func (re *Regexp) FindStringSubmatch(s string) []string { return re.compiled().FindStringSubmatch(s) }
-
-func (re *Regexp) FindStringSubmatchIndex(s string) []int {
-	return re.compiled().FindStringSubmatchIndex(s)
+func (re *Regexp) MatchString(s string) bool {
+	found := re.search(s)
+	return found == matched || found == undecided && re.compiled().MatchString(s)
 }
 
-func (re *Regexp) FindAllString(s string, n int) []string { return re.compiled().FindAllString(s, n) }
+func (re *Regexp) FindString(s string) string {
+	return ifMayMatch(re, s, "", func(r *regexp.Regexp) string { return r.FindString(s) })
+}
+
+func (re *Regexp) FindStringIndex(s string) []int {
+	return ifMayMatch(re, s, nil, func(r *regexp.Regexp) []int { return r.FindStringIndex(s) })
+}
+
+func (re *Regexp) FindStringSubmatch(s string) []string {
+	return ifMayMatch(re, s, nil, func(r *regexp.Regexp) []string { return r.FindStringSubmatch(s) })
+}
+
+func (re *Regexp) FindStringSubmatchIndex(s string) []int {
+	return ifMayMatch(re, s, nil, func(r *regexp.Regexp) []int { return r.FindStringSubmatchIndex(s) })
+}
+
+func (re *Regexp) FindAllString(s string, n int) []string {
+	return ifMayMatch(re, s, nil, func(r *regexp.Regexp) []string { return r.FindAllString(s, n) })
+}
 
 func (re *Regexp) FindAllStringIndex(s string, n int) [][]int {
-	return re.compiled().FindAllStringIndex(s, n)
+	return ifMayMatch(re, s, nil, func(r *regexp.Regexp) [][]int { return r.FindAllStringIndex(s, n) })
 }
 
 func (re *Regexp) FindAllStringSubmatch(s string, n int) [][]string {
-	return re.compiled().FindAllStringSubmatch(s, n)
+	return ifMayMatch(re, s, nil, func(r *regexp.Regexp) [][]string { return r.FindAllStringSubmatch(s, n) })
 }
 
 func (re *Regexp) FindAllStringSubmatchIndex(s string, n int) [][]int {
-	return re.compiled().FindAllStringSubmatchIndex(s, n)
+	return ifMayMatch(re, s, nil, func(r *regexp.Regexp) [][]int { return r.FindAllStringSubmatchIndex(s, n) })
 }
 
 func (re *Regexp) Find(b []byte) []byte { return re.compiled().Find(b) }
@@ -91,15 +129,15 @@ func (re *Regexp) ReplaceAllFunc(b []byte, with func([]byte) []byte) []byte {
 }
 
 func (re *Regexp) ReplaceAllString(s, with string) string {
-	return re.compiled().ReplaceAllString(s, with)
+	return ifMayMatch(re, s, s, func(r *regexp.Regexp) string { return r.ReplaceAllString(s, with) })
 }
 
 func (re *Regexp) ReplaceAllLiteralString(s, with string) string {
-	return re.compiled().ReplaceAllLiteralString(s, with)
+	return ifMayMatch(re, s, s, func(r *regexp.Regexp) string { return r.ReplaceAllLiteralString(s, with) })
 }
 
 func (re *Regexp) ReplaceAllStringFunc(s string, with func(string) string) string {
-	return re.compiled().ReplaceAllStringFunc(s, with)
+	return ifMayMatch(re, s, s, func(r *regexp.Regexp) string { return r.ReplaceAllStringFunc(s, with) })
 }
 
 func (re *Regexp) ExpandString(dst []byte, template, s string, match []int) []byte {
