@@ -85,7 +85,7 @@ func TestVerdicts(t *testing.T) {
 	}{
 		{"all probes pass", nil, [3]string{"L0 complete", "L1 complete", "L2 complete"}, true, ""},
 		{"one L2 call missing", map[id]Result{locks: Missing},
-			[3]string{"L0 complete", "L1 complete", "L2: 1 of 16 calls not graded"}, true, "Optional: build Inspect.Locks"},
+			[3]string{"L0 complete", "L1 complete", "L2: 1 of 16 calls not offered"}, true, "Optional: build Inspect.Locks"},
 		{"one L2 call wrong", map[id]Result{locks: Wrong},
 			[3]string{"L0 complete", "L1 complete", "L2: 1 of 16 calls not as the contract says"}, true, "Optional: Inspect.Locks, an idle bank: want an answer without locks"},
 		{"probes that do not apply", map[id]Result{restarts: NotHere, crosses: NotHere},
@@ -96,7 +96,7 @@ func TestVerdicts(t *testing.T) {
 			[3]string{"L0: 1 of 4 calls not as the contract says", "L1: 2 of 5 calls not as the contract says", "L2 complete"}, false,
 			"Step 3, The disk: process, kill -9 of all, restart: want " + probes[slices.IndexFunc(probes, func(p probe) bool { return p.id == restarts })].want},
 		{"one probe not tried", map[id]Result{resets: NotTried, quiet: Missing},
-			[3]string{"L0: 1 of 4 calls not tried to the end", "L1 complete", "L2: 1 of 16 calls not graded"}, false, ""},
+			[3]string{"L0: 1 of 4 calls not tried to the end", "L1 complete", "L2: 1 of 16 calls not offered"}, false, ""},
 	} {
 		s := &suite{findings: map[id]*Finding{}}
 		for _, p := range probes {

@@ -84,7 +84,7 @@ func (r *Report) rest(b *strings.Builder) {
 		fmt.Fprintf(b, "%-10s  %s\n", why[0], hanging(probes+" ("+why[1]+")", 12))
 	}
 	if len(optional) > 0 {
-		fmt.Fprintf(b, "%-10s  %s\n", "not graded", hanging(strings.Join(optional, ", ")+" (optional)", 12))
+		fmt.Fprintf(b, "%-10s  %s\n", "optional", hanging(strings.Join(optional, ", ")+" (not offered)", 12))
 	}
 }
 

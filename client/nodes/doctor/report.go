@@ -147,9 +147,9 @@ func (r *Report) level(level int) Level {
 	}
 	missing := "missing"
 	if level == 2 {
-		missing = "not graded"
+		missing = "not offered"
 		if count[Missing] == total {
-			l.Verdict = name + ": not graded"
+			l.Verdict = name + ": optional, and not offered"
 			return l
 		}
 	}

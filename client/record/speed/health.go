@@ -68,7 +68,7 @@ func Busy(calls []record.Call) time.Duration {
 // timeInFlight returns for how long any of the calls for which include is true was in flight or held back. Time in
 // which several overlap counts once: calls from 0 to 3 ms and from 2 to 4 ms give 4 ms.
 func timeInFlight(calls []record.Call, include func(*record.Call) bool) (total time.Duration) {
-	var starts, ends []time.Duration
+	starts, ends := make([]time.Duration, 0, len(calls)), make([]time.Duration, 0, len(calls))
 	for i := range calls {
 		if call := calls[i].AtFirstResult(); call.Attempts > 0 && call.End > call.Start-call.Held && include(call) {
 			starts, ends = append(starts, call.Start-call.Held), append(ends, call.End)
