@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/grade/gradebook"
 	"paxbank/client/grade/gradetest"
 	"paxbank/client/grade/score"
 	"paxbank/client/support/sandbox"
@@ -145,4 +146,29 @@ func TestPackagesOfStaffCountOnlyIfTheSuiteShowsThem(t *testing.T) {
 	c = k.grade(t.Context(), o)
 	expectGrade(t, c, "imports", 2.5, "")
 	expectGrade(t, c, "declares", 2.5, "")
+}
+
+func TestAProjectGetsThePythonThatItAsksFor(t *testing.T) {
+	needSandbox(t)
+	home := t.TempDir()
+	prefix := filepath.Join(home, "old")
+	gradetest.Write(t, home, gradetest.Files{"old/bin/python3.2": "#!/bin/sh\necho False; echo " + prefix + "; echo 3.2.7\n"})
+	testenv.Run(t, home, "chmod", "-R", "a+rx", ".")
+	t.Setenv("PATH", os.Getenv("PATH")+":"+filepath.Join(prefix, "bin"))
+
+	k := newClass(t, oneSection)
+	const manifest = "build: python3 --version\nnode: sh -c false {id} {listen} {data}\n"
+	k.add("installed", gradetest.Files{"bank.py": "", ".python-version": "# for grpcio\r\n3.2.1\r\n", "paxbank.yaml": manifest})
+	k.add("absent", gradetest.Files{"bank.py": "", ".python-version": "3.1\n", "paxbank.yaml": manifest})
+	o := k.options()
+	o.findShell = nil
+	c := k.grade(t.Context(), o)
+
+	g := find(t, c, "installed")
+	if log := testenv.ReadFile(t, o.Dir, "submissions/installed/build.log"); !strings.Contains(log, "3.2.7") || g.Versions["python"] != "3.2.7" || g.Score == nil {
+		t.Errorf("the build has printed %q, and the grade has %v and %v points", log, g.Versions, g.Score)
+	}
+	if g := find(t, c, "absent"); g.Score != nil || !strings.Contains(gradebook.Note(g), "3.1 of its .python-version") {
+		t.Errorf("without its Python, a project has %v points: %s", g.Score, gradebook.Note(g))
+	}
 }

@@ -30,9 +30,6 @@ func TestTheScreenHasTheLineOfAHang(t *testing.T) {
 			source := withCodeBelow(t, testenv.ReadFile(t, dir, file), anchor, code)
 			source = strings.Replace(source, "\t\"sync\"\n", "\t\"os\"\n\t\"sync\"\n", 1)
 			testenv.WriteFiles(t, dir, map[string]string{file: source})
-			if language == "java" {
-				debianJava(t, dir)
-			}
 
 			for i, line := range strings.Split(source, "\n") {
 				m := markedHang.FindStringSubmatch(line)

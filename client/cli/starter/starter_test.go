@@ -229,7 +229,7 @@ func TestMissing(t *testing.T) {
 }
 
 // unreachable is in the output of a build that cannot get its packages, in lower case.
-var unreachable = map[string]string{"node": "npm err", "python": "-m pip install"}
+var unreachable = map[string]string{"node": "npm err", "python": "-m pip install", "java": "could not transfer"}
 
 // debianJava builds a project in Java with the libraries of Debian instead of Maven, whose registry
 // may be out of reach. Compiling takes half a minute of processor time.

@@ -87,8 +87,9 @@ var packageOf = map[string]string{
 }
 
 // wellKnown are the usual modules whose package has the same name.
-var wellKnown = strings.Fields(`aiohttp colorama cryptography fastapi flask matplotlib msgpack numpy openpyxl pandas
-	prettytable psutil pymongo redis requests rich sqlalchemy tabulate termcolor tinydb tqdm uvicorn websockets`)
+var wellKnown = strings.Fields(`aiohttp colorama cryptography fastapi flask lmdb matplotlib msgpack networkx numpy openpyxl
+	pandas prettytable psutil pymongo redis requests rich scipy sortedcontainers sqlalchemy tabulate termcolor tinydb tqdm
+	uvicorn websockets`)
 
 // requirementsFile is where a project declares its packages.
 var requirementsFile = regexp.MustCompile(`(?i)(^|/)(requirements[^/]*\.txt|pyproject\.toml|Pipfile)$`)

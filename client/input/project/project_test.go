@@ -95,6 +95,9 @@ func TestBuild(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(dir, "built")); err != nil {
 		t.Errorf("the build did not run in the directory: %v", err)
 	}
+	if err := Build(t.Context(), File, "sh -c 'sleep 3 & echo done'", dir); err != nil {
+		t.Errorf("a build that leaves a job behind: %v", err)
+	}
 	err := Build(t.Context(), File, "sh -c 'echo main.go:7: undefined: x; exit 3'", dir)
 	if err == nil || !strings.Contains(err.Error(), "exit status 3") || !strings.HasSuffix(err.Error(), "\n    main.go:7: undefined: x") {
 		t.Errorf("a build that fails: %v", err)
