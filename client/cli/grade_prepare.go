@@ -113,7 +113,7 @@ func (p *preparation) announce() {
 		"After Ctrl-C, the same command goes on.", textfmt.Count(left, "project"))
 
 	if room := build.Room(p.options.Dependencies); room < int64(left)*build.JavaBuildSize {
-		p.d.note("The cached builds have room for %s, and one in Java takes up to %s. What does not fit is built again each time: "+
+		p.d.note("The cached builds have room for %s, and one in Java often takes %s. What does not fit is built again each time: "+
 			"free some space, or name another disk with --dependencies.", textfmt.Size(room), textfmt.Size(build.JavaBuildSize))
 	}
 }

@@ -303,8 +303,10 @@ func (e *buildError) Cause() string {
 	}
 	held, isHeld := errors.AsType[*build.HeldError](e.error)
 	switch {
-	case !isHeld, held.Reason == score.CompileError, held.Reason == score.UnexplainedBuild:
+	case !isHeld:
 		return ""
+	case held.Reason == score.CompileError, held.Reason == score.UnexplainedBuild:
+		return held.Refuser
 	case held.Reason == score.SlowBuild:
 		return "it took longer than the suite's `limits.build` allows"
 	case held.Reason == score.NotFetched:

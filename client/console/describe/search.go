@@ -166,6 +166,8 @@ func resultOf(f recipe.Failure) recipe.Result {
 	switch {
 	case f.Err == nil:
 		return recipe.NoProgram
+	case f.Final:
+		return recipe.OverLimit
 	case f.NoServers:
 		return recipe.NoServers
 	case f.Doubtful != nil:

@@ -128,7 +128,7 @@ func (p *Project) valueFor(name string) string {
 // withPlaceholders fills the blanks of a command of the instructions, and reports whether none is left.
 func (p *Project) withPlaceholders(command string) (_ string, complete bool) {
 	command = csvFile.ReplaceAllLiteralString(optional.ReplaceAllString(command, ""), testSetPlace)
-	complete = !strings.Contains(command, "$")
+	complete = !strings.ContainsAny(command, "$%") // a variable of a script
 	command = blank.ReplaceAllStringFunc(command, func(name string) string {
 		value := p.valueFor(name)
 		complete = complete && value != ""
@@ -165,6 +165,9 @@ var (
 	serverMode = regexp.MustCompile(`(?i)(?:^|[ =-])(?:server|node|replica)(?:$|[ =])`)
 )
 
+// isReadBySpring reports whether a framework reads the flags, which no source need name then.
+func (one *program) isReadBySpring() bool { return strings.Contains(one.entry, "SpringApplication") }
+
 // documentedArguments returns the arguments of the instructions, unless the source shows that they are outdated.
 func (p *Project) documentedArguments(one *program, perNode bool) (all []string) {
 	lines := one.arguments
@@ -172,7 +175,7 @@ func (p *Project) documentedArguments(one *program, perNode bool) (all []string)
 		lines = forEachNode(lines)
 	}
 	for _, line := range lines {
-		isUnknown := func(flag string) bool { return !strings.Contains(one.source, flag) }
+		isUnknown := func(flag string) bool { return !strings.Contains(one.source, flag) && !one.isReadBySpring() }
 		isIgnored := line != "" && !one.usesArguments()
 		outdated := one.task == "" && (isIgnored || slices.ContainsFunc(captures(flagName, line), isUnknown))
 		if line, complete := p.withPlaceholders(strings.TrimPrefix(line, "-- ")); complete && !outdated && !otherMode.MatchString(" "+line) {

@@ -44,13 +44,27 @@ func (p *Project) mavenBuilds() (all []toolchain) {
 	for _, root := range p.roots("pom.xml") {
 		files, entries := p.sources(java, root)
 		programs := p.programsOf(java, root, files, entries)
+		mainClasses := p.mainClasses(root)
 		for _, one := range programs {
 			target := path.Join(p.nearest("pom.xml", one.file), "target")
 			one.command = p.withClassPath(one, target+"/classes", target+"/dependency/*")
+			one.isMainOfJar = slices.Equal(mainClasses, []string{classOf(one)})
 		}
 		all = append(all, toolchain{root: root, build: mavenBuild, programs: programs, size: len(files)})
 	}
 	return all
+}
+
+var mainClass = regexp.MustCompile(`<(?:mainClass|start-class)>\s*([\w.]+)`)
+
+// mainClasses returns those that the POMs below a folder name.
+func (p *Project) mainClasses(root string) (all []string) {
+	for _, file := range below(root, p.files) {
+		if path.Base(file) == "pom.xml" {
+			all = append(all, captures(mainClass, p.text[file])...)
+		}
+	}
+	return distinct(all)
 }
 
 func (p *Project) gradleBuilds() (all []toolchain) {

@@ -20,6 +20,8 @@ type program struct {
 	command func(dir string) string
 	// onlyIn is the one directory in which the command works, or "".
 	onlyIn string
+	// isMainOfJar: the project has one jar, which starts this program.
+	isMainOfJar bool
 	// task is the task of Gradle that starts it, or "".
 	task string
 
@@ -94,7 +96,11 @@ func (one *program) clientScore() int {
 func (one *program) document(instructions []string) {
 	for _, line := range instructions {
 		all := strings.Fields(line)
-		if at := slices.IndexFunc(all, one.isNamedBy); at >= 0 && !buildCommand.MatchString(line) {
+		at := slices.IndexFunc(all, one.isNamedBy)
+		if jar := slices.Index(all, "-jar"); one.isMainOfJar && jar >= 0 && jar+1 < len(all) {
+			at = jar + 1
+		}
+		if at >= 0 && !buildCommand.MatchString(line) {
 			rest := slices.DeleteFunc(all[at+1:], goFile.MatchString)
 			one.documented, one.arguments = true, append(one.arguments, strings.Join(rest, " "))
 			one.assignments = append(one.assignments, variables.FindString(line))

@@ -32,6 +32,7 @@ const (
 	Works       Result = "works"
 	NoServers   Result = "no-servers"
 	StartFails  Result = "start-fails"
+	OverLimit   Result = "over-limit"
 	LacksModule Result = "lacks-module"
 	BuildFails  Result = "build-fails"
 	NoDownload  Result = "no-download"
@@ -52,6 +53,7 @@ var explanations = map[Result][2]string{
 	Works:       {"it starts, and is ready to be described", "Describe it: Enter accepts the commands that paxbank has found."},
 	NoServers:   {"its client starts, but no servers were seen", "Describe it, and correct the command of its servers."},
 	StartFails:  {"no try has started it", "Describe it: that shows each try and the error, and asks for the commands."},
+	OverLimit:   {"its programs need more than the sandbox allows", "Raise `limits.memory` in the suite, and grade it again."},
 	LacksModule: {"it imports a package that it does not list", "Describe it: that asks whether the package may be installed."},
 	BuildFails:  {"no try has built it", "Describe it: that shows the error, and asks for the build command."},
 	NoDownload:  {"its build lacks downloads", "Grade it again with --fetch. If you have done so, describe it to see what is missing."},

@@ -3,6 +3,7 @@ package recipe
 import (
 	"cmp"
 	"io/fs"
+	"math"
 	"slices"
 	"strings"
 
@@ -38,7 +39,7 @@ type Failure struct {
 	// NoServers: the client waits for input, but of the bank's nodes only the number Seen has come up.
 	NoServers bool
 	Seen      int
-	// Final: other commands would fail in the same way.
+	// Final: other arguments would fail in the same way.
 	Final bool
 	// Doubtful are missing modules of Python that the search does not install. It sets them itself.
 	Doubtful []string
@@ -66,6 +67,8 @@ func (a *attempt) weight() int {
 		return -1
 	}
 	switch f := a.failure; {
+	case f.Final:
+		return math.MaxInt
 	case f.NoServers: // it has reached the prompt, and the more it has brought up the better
 		return 5 + f.Seen + len(a.recipe.Starts())
 	case f.Step == BuildStep:
@@ -186,7 +189,10 @@ func (s *Search) Failed(f Failure) {
 	_, f.Doubtful = s.project.missingPackages(f.Output, s.supplies.approved)
 	s.last = &attempt{s.recipe(s.plans[0]), f}
 	if f.Final {
-		s.obstacle, s.plans = s.last, nil
+		s.obstacle, s.plans = s.last, s.plans[1:]
+		if startsOnlyClient := len(s.last.recipe.Starts()) <= 1; startsOnlyClient { // else it may have started its servers too
+			s.plans, s.toolchains = nil, nil
+		}
 		return
 	}
 

@@ -109,6 +109,8 @@ func dependencyReason(fetch bool) score.Reason {
 type HeldError struct {
 	score.HeldError
 	Failure *score.Failure
+	// Refuser says which build tool has refused it, or is "".
+	Refuser string
 }
 
 func (e *HeldError) Unwrap() error { return &e.HeldError }
@@ -134,8 +136,10 @@ func (c *Copy) judgeBuild(run buildRun) error {
 	}
 	otherCause := []score.Reason{dependencyReason(c.Fetch), score.AbsentModule, score.SlowBuild, score.BadCommand}
 	lacksOtherTool := compilerSigns.MatchString(held.Detail)
+	refuser := ""
 	if !slices.Contains(otherCause, held.Reason) && !lacksOtherTool {
-		how += c.withTools(compiler, run.output, f.first)
+		refuser = c.refuserOf(run.output, f.first)
+		how += textfmt.If(compiler != "", " with %s", compiler) + textfmt.If(refuser != "", "; %s", refuser)
 	}
 	if c.Python.Refusal != "" && c.mainLanguage() == toolchain.Named("python") && held.Reason != score.OtherVersion {
 		how += "; " + c.Python.Refusal
@@ -143,17 +147,17 @@ func (c *Copy) judgeBuild(run buildRun) error {
 	return &HeldError{
 		score.HeldError{Reason: held.Reason, Detail: how + quoted(held.Detail, c.Printed)},
 		failureOf(cmp.Or(strings.TrimSpace(run.output), held.Detail, how), c.ownNames()),
+		refuser,
 	}
 }
 
-// withTools names the program that has refused a build, for the end of a sentence. That is a build tool if no compiler
-// has reported an error.
-func (c *Copy) withTools(compiler, output string, first *compileError) string {
-	if tool := toolchain.Refuser(output); tool != nil && first == nil && c.Compilers.Of(tool) != "" {
-		both := tool.Title + " " + c.Compilers.Of(tool) + textfmt.If(compiler != "", " and %s", compiler)
-		return fmt.Sprintf(" with %s (an older %s may accept it)", both, tool.Title)
+// refuserOf says which build tool has ended a build in which no compiler has reported an error, or returns "".
+func (c *Copy) refuserOf(output string, first *compileError) string {
+	tool := toolchain.Refuser(output)
+	if tool == nil || first != nil || c.Compilers.Of(tool) == "" {
+		return ""
 	}
-	return textfmt.If(compiler != "", " with %s", compiler)
+	return fmt.Sprintf("%[1]s %[2]s refuses it, and an older %[1]s may not", tool.Title, c.Compilers.Of(tool))
 }
 
 // compilerOf names the compiler that has reported an error, or without one that of most files. settled reports

@@ -69,7 +69,7 @@ func roomIn(dir string, limit int64) int64 {
 	return max(0, min(limit-removeExpired(dir), machine.ReadSpace(dir).Free-diskReserve))
 }
 
-// JavaBuildSize is the size in bytes of a cached Java project with gRPC. Other languages take less.
+// JavaBuildSize is the usual size in bytes of a cached Java project with gRPC. Fat jars can triple it.
 const JavaBuildSize = 300 << 20
 
 // Room returns how many more bytes the cached builds among some dependencies may take.

@@ -73,4 +73,9 @@ func (w *stallWatcher) recordHungCall(set *record.Set, interrupted bool) {
 		set.Stall = w.calls.facts
 		set.Stall.Hung = true
 	}
+
+	// A node that does not even show its state after a stall still hangs, also if a busy machine leaves that unproven.
+	if set.Stall != nil && set.HasProblem(record.NoState) {
+		set.Stall.Hung = true
+	}
 }
