@@ -4,6 +4,8 @@ import (
 	"context"
 	"time"
 
+	"paxbank/internal/clock"
+
 	"paxbank/client/bench/workload"
 )
 
@@ -28,7 +30,7 @@ func (e *engine) schedule(ctx context.Context) {
 		e.due.Store(at)
 		if rest := at - e.now(); rest > 0 {
 			s.flush()
-			e.sleepUntil(ctx, e.now()+max(rest, int64(minSleep)), nil)
+			e.awaitDue(ctx, e.now()+max(rest, int64(minSleep)))
 		}
 		switch {
 		case e.takeSlot(ctx, min(e.deadlineOf(&o), closing), s):
@@ -43,6 +45,20 @@ func (e *engine) schedule(ctx context.Context) {
 			e.countNotStarted(at, a)
 			return
 		}
+	}
+}
+
+// timerError is how late a timer of an idle program can be.
+const timerError = 1500 * time.Microsecond
+
+// awaitDue sleeps until an operation is due. Being late would count as its latency.
+func (e *engine) awaitDue(ctx context.Context, at int64) {
+	if isNeverIdle := e.load.rate*minSleep.Seconds() > 1; isNeverIdle {
+		e.sleepUntil(ctx, at, nil)
+		return
+	}
+	if e.sleepUntil(ctx, at-int64(timerError), nil) {
+		clock.SleepExactly(time.Duration(at - e.now()))
 	}
 }
 

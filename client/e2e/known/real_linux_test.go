@@ -7,9 +7,10 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
+
+	"paxbank/internal/clock"
 
 	"paxbank/client/nodes/fakebank"
 	"paxbank/internal/testenv"
@@ -20,9 +21,7 @@ func sleepExactly(d time.Duration) {
 	const coarse = 2 * time.Millisecond
 	end := time.Now().Add(d)
 	time.Sleep(d - coarse)
-	for left := time.Until(end); left > 0; left = time.Until(end) {
-		_ = syscall.Nanosleep(new(syscall.NsecToTimespec(int64(left))), nil) // a signal may cut it short
-	}
+	clock.SleepExactly(time.Until(end))
 }
 
 // BenchmarkFigures reports the error of each figure, in its own unit, and how many are beyond 5 % and 0.5 ms. The nodes
