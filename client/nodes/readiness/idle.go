@@ -3,6 +3,7 @@ package readiness
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -83,6 +84,11 @@ func (r *IdleTracker) Observe(status *pb.StatusReply) {
 		r.states[node] = state
 		r.lastChange = time.Now()
 	}
+}
+
+// GoOnFrom counts the time for which logs have stood still during an earlier wait, unless they have changed since.
+func (r *IdleTracker) GoOnFrom(earlier *IdleTracker) {
+	r.standstills, r.states = maps.Clone(earlier.standstills), map[string]string{}
 }
 
 // UnchangedFor returns for how long no node's log and no open transaction has changed.

@@ -38,6 +38,8 @@ type idleWaiter struct {
 	// finalIndex has the applied index of each node when the bank was found idle after the last command. It is nil
 	// before that, and after a timeout.
 	finalIndex map[string]uint64
+	// finalTracker is that of the same wait, or nil.
+	finalTracker *readiness.IdleTracker
 }
 
 // idleWaitKind has what differs between the waits for idle nodes at different points of a set.
@@ -94,12 +96,15 @@ func (w *idleWaiter) pollUntilIdle(ctx context.Context, kind idleWaitKind, setHa
 	w.exits.recordCrashes()
 
 	polls := w.newIdlePolls(kind)
+	if kind == afterAudit && w.finalTracker != nil { // reads that have changed no log need no new wait
+		polls.observer.tracker.GoOnFrom(w.finalTracker)
+	}
 	timeout := w.limits.shortenedIfShrinking(progress.Idle, setHasProblems) + w.roundTrip
 	result := w.poller.pollUntil(ctx, timeout, polls.owedBy, polls.poll)
-	w.finalIndex = nil
+	w.finalIndex, w.finalTracker = nil, nil
 	if !result.timedOut() {
 		if kind.isEndOfSet {
-			w.finalIndex = polls.observer.appliedIndex
+			w.finalIndex, w.finalTracker = polls.observer.appliedIndex, &polls.observer.tracker
 		}
 		w.limits.addToHistory(progress.BecameIdle)
 		w.unfinished.noteBankIsIdle(kind.isEndOfSet)
