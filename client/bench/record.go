@@ -7,6 +7,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"paxbank/client/bench/workload"
+	"paxbank/client/input/condition"
 	named "paxbank/client/input/outcome"
 	"paxbank/client/nodes/replies"
 )
@@ -213,7 +214,8 @@ func percentiles(h *hdrhistogram.Histogram) *Percentiles {
 	p := &Percentiles{Count: n, Max: float64(h.Max()), Mean: new(min(math.Round(10*h.Mean())/10, float64(h.Max())))}
 	for _, s := range allPercentiles {
 		if supported(n, s.percentile) {
-			*s.field(p) = new(float64(h.ValueAtPercentile(s.percentile)))
+			rank := condition.Rank(s.name, int(n)) // as for a threshold; the histogram would round it
+			*s.field(p) = new(float64(h.ValueAtPercentile(100 * float64(rank) / float64(n))))
 		}
 	}
 	return p

@@ -93,7 +93,7 @@ func (r *Result) tests(class string) []report.Test {
 	why := slices.Concat(r.Problems, []string{r.Advice, r.Stopped}, beside(audited.verdict(), audited.cautions()))
 	tests := []report.Test{{
 		Class: class, Name: "audit", Verdict: verdicts.Verdict(audited.verdict()),
-		Message: paragraphs(inWords(strings.Join(nonEmpty(why), "; ")), r.lastFacts()),
+		Message: paragraphs(inWords(strings.ReplaceAll(strings.Join(nonEmpty(why), "; "), ".; ", ". ")), r.lastFacts()),
 	}}
 	return append(tests, thresholdTests(class, r.Thresholds)...)
 }

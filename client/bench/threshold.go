@@ -146,6 +146,9 @@ func (r *Result) checkThresholds(all []testset.Expectation) {
 		measure, target := condition.Expand(e.Check, e.Target)
 		limited := limitable[measure]
 		got := limited.of(r, target)
+		if slices.ContainsFunc(r.Runs, func(run *Run) bool { return run.cutOff }) { // its figures are not the bank's
+			got = condition.Figure{}
+		}
 		t.measure = measure
 		if latency := limited.statistic; latency.name != "" {
 			t.Operations, t.under = r.waits(target).count(), toReport(r).under

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/HdrHistogram/hdrhistogram-go"
+
 	"paxbank/client/bench/workload"
 	"paxbank/client/input/condition"
 	"paxbank/client/input/testset"
@@ -45,6 +47,7 @@ func TestThresholds(t *testing.T) {
 		{"p50 read <=1s", nil, "nothing measured", exitUnknown},
 		{"max <=1s", func(r *Run) { r.Verdict = Void }, "1.00 ms", exitUnknown},
 		{"max <=1s", func(r *Run) { r.Verdict = Void; lose(r) }, ">5.00 s", exitFail},
+		{"max <=1s", func(r *Run) { r.Verdict, r.cutOff = Void, true; lose(r) }, "nothing measured", exitUnknown},
 	} {
 		var e testset.Expectation
 		if err := e.ParseSpeed(c.threshold); err != nil {
@@ -114,5 +117,15 @@ func TestALimitOnLatencyJudgesTheLoadThatIsReported(t *testing.T) {
 		if r.checkThresholds([]testset.Expectation{e}); r.Thresholds[0].Verdict != want {
 			t.Errorf("%+v, want %s", r.Thresholds[0], want)
 		}
+	}
+}
+
+func TestTheTableShowsThePercentileThatAThresholdJudges(t *testing.T) {
+	h := hdrhistogram.New(1, 1_000_000, 3)
+	for i := range 1199 {
+		_ = h.RecordValue(int64(1 + 999*(i/1187))) // the twelve slowest are just above 1 %
+	}
+	if got := *percentiles(h).P99; got != 1000 {
+		t.Errorf("p99 is %v", got)
 	}
 }

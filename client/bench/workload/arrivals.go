@@ -13,6 +13,7 @@ const arrivalStream = 3 << 32
 // independent of the bank. Latency counts from these times, so that a stall delays every
 // operation that was scheduled during it.
 type Arrivals struct {
+	count   int64   // so far, if they are constant
 	gap     float64 // mean nanoseconds between two
 	poisson bool    // exponential gaps instead of constant ones
 	rng     *rand.Rand
@@ -28,8 +29,9 @@ func NewArrivals(perSecond float64, poisson bool, seed uint64) *Arrivals {
 func (a *Arrivals) Next() int64 {
 	if a.poisson {
 		a.at += a.gap * a.rng.ExpFloat64()
-	} else {
-		a.at += a.gap
+	} else { // the first is at the start, so that a second has as many as the rate
+		a.at = float64(a.count) * a.gap
+		a.count++
 	}
-	return int64(min(a.at, math.MaxInt64/4)) // a tiny rate must not overflow the clock
+	return int64(min(math.Round(a.at), math.MaxInt64/4)) // a tiny rate must not overflow the clock
 }

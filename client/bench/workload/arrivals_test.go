@@ -8,7 +8,7 @@ import (
 
 func TestConstantArrivals(t *testing.T) {
 	a := NewArrivals(1000, false, 1)
-	for i := 1; i <= 5; i++ {
+	for i := range 5 {
 		if got, want := a.Next(), int64(i)*int64(time.Millisecond); got != want {
 			t.Errorf("arrival %d at %d ns, want %d", i, got, want)
 		}

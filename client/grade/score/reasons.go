@@ -307,7 +307,7 @@ var Reasons = []Meaning{
 	},
 	{
 		Reason: OldCompiler, Party: OfMachine, Effect: Waits,
-		Cause: "the compiler does not fit its source",
+		Cause: "it needs a newer compiler, or another encoding",
 		Next:  "Install the version that it was written for, and grade again.",
 	},
 	{
