@@ -65,7 +65,7 @@ func secondTries(set *record.Set) []string {
 	var commands []string
 	calls := set.OwnCalls()
 	for i := range calls {
-		if call := &calls[i]; call.FirstRefusal != "" && !call.Outcome.Refused() {
+		if call := &calls[i]; call.FirstRefusal != "" && call.Outcome.Definite() && !call.Outcome.Refused() {
 			commands = append(commands, fmt.Sprintf("line %d %s", call.Command.Line, call.Command.InWords()))
 		}
 	}

@@ -80,17 +80,28 @@ func (p *printer) stacksOf(nodes []record.StalledNode, room int) []string {
 	lines := fitFact("  ", title, p.stallWidth())
 	titleLines := len(lines)
 
-	for _, stack := range nodes[0].Stacks {
-		frames := strings.Join(lists.First(stack.Frames, maxFrames), " < ")
-		text := fmt.Sprintf("%d× %s%s", stack.Count, textfmt.If(stack.State != "", "%s: ", stack.State), frames)
-		if more := fitFact("    ", text, p.stallWidth()); len(lines)+len(more) <= room {
+	for i, stack := range nodes[0].Stacks {
+		more := p.stackLines(stack, maxFrames)
+		// The first stack tells most, so no later one may take its place.
+		for frames := maxFrames - 1; i == 0 && frames > 0 && len(lines)+len(more) > room; frames-- {
+			more = p.stackLines(stack, frames)
+		}
+		if len(lines)+len(more) <= room {
 			lines = append(lines, more...)
+		} else if i == 0 {
+			break
 		}
 	}
 	if len(lines) == titleLines {
 		return nil
 	}
 	return lines
+}
+
+func (p *printer) stackLines(stack record.Stack, frames int) []string {
+	calls := strings.Join(lists.First(stack.Frames, frames), " < ")
+	text := fmt.Sprintf("%d× %s%s", stack.Count, textfmt.If(stack.State != "", "%s: ", stack.State), calls)
+	return fitFact("    ", text, p.stallWidth())
 }
 
 // PrintCrash prints that the process of a node has ended by itself. isRepetition leaves out an exception that the user

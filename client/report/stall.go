@@ -250,7 +250,7 @@ func furtherFacts(facts *record.Stall) (sentences []string) {
 	add("%s printed: %s", func(n record.StalledNode) string { return n.Exception })
 	sentences = append(sentences, calls[min(len(calls), 1):]...)
 	if facts.Said != "" {
-		sentences = append(sentences, "The last try went to "+facts.Said)
+		sentences = append(sentences, "At the last try: "+facts.Said)
 	}
 	add("%s last printed: %s", func(n record.StalledNode) string { return lastLinesText(n.Printed) })
 	return sentences

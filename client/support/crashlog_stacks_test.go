@@ -167,3 +167,28 @@ func TestWhatADumpLacks(t *testing.T) {
 		}
 	}
 }
+
+func TestAThreadInWaitHoldsNoLock(t *testing.T) {
+	const ofJcmd = `#28 "sender" BLOCKED 2027-01-10T03:57:50.016642862Z
+    at java.base/java.lang.Object.wait0(Native Method)
+    at java.base/java.lang.Object.wait(Object.java:389)
+    at bank.Paxos.send(Paxos.java:7)
+    - locked <bank.Node@22a80405>
+
+#29 "timer" BLOCKED 2027-01-10T03:57:50.016818782Z
+    at bank.Paxos.tick(Paxos.java:8)
+    - waiting to lock <bank.Node@22a80405>
+
+#30 "" virtual WAITING 2027-01-10T03:57:50.016818782Z
+    at java.base/java.util.concurrent.CompletableFuture.join(CompletableFuture.java:2138)
+    at bank.Commit.log(Commit.java:9)
+    - locked <bank.Node@22a80405>
+`
+	var states []string
+	for _, stack := range crashlog.ReadDump(ofJcmd).Stacks {
+		states = append(states, stack.State)
+	}
+	if got := strings.Join(states, "; "); got != "holds a lock, waiting; waiting for a lock; waiting for a lock" {
+		t.Errorf("got %q", got)
+	}
+}

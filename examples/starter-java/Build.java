@@ -13,11 +13,11 @@ final Path builtFrom = Path.of("target/quick/built-from");
 
 void main() throws Exception {
   String inputs = fingerprint();
-  if (!Files.exists(builtFrom) || !Files.readString(builtFrom).equals(inputs)) {
+  if (!Files.exists(builtFrom) || !Files.readString(builtFrom).equals(inputs + madeFiles())) {
     delete(builtFrom, libraries, generated, Path.of("target/protobuf-maven-plugin"));
     maven("process-resources");
     compile(generated, messages);
-    Files.writeString(builtFrom, inputs);
+    Files.writeString(builtFrom, inputs + madeFiles());
   }
   compile(Path.of("src/main/java"), classes);
 }
@@ -31,6 +31,11 @@ String fingerprint() throws Exception {
     digest.update(Files.readAllBytes(file));
   }
   return Runtime.version() + " " + HexFormat.of().formatHex(digest.digest());
+}
+
+/** Lists the libraries and the messages, which Maven or a person may have changed meanwhile. */
+String madeFiles() throws IOException {
+  return filesIn(libraries, ".jar") + " " + filesIn(messages, ".class").size();
 }
 
 void maven(String phase) throws Exception {
@@ -53,6 +58,9 @@ void compile(Path sources, Path output) throws IOException {
 }
 
 List<Path> filesIn(Path directory, String ending) throws IOException {
+  if (!Files.exists(directory)) {
+    return List.of();
+  }
   try (Stream<Path> all = Files.walk(directory, FileVisitOption.FOLLOW_LINKS)) {
     return all.filter(file -> file.toString().endsWith(ending) && Files.isRegularFile(file)).sorted().toList();
   }

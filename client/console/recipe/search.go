@@ -57,8 +57,9 @@ type attempt struct {
 
 // These errors say more about a guess than about the project.
 var (
-	wrongArguments = regexp.MustCompile(`(?i)usage|unrecognized|not defined|out of range|OutOfBounds|invalid literal|NumberFormat`)
-	wrongPlace     = regexp.MustCompile(`(?i)no such file|not found|NotFound|could not find|cannot find|No module named|required`)
+	wrongArguments = regexp.MustCompile(
+		`(?i)usage|unrecognized|not defined|out of range|OutOfBounds|invalid (?:literal|value|syntax|int|choice)|NumberFormat`)
+	wrongPlace = regexp.MustCompile(`(?i)no such file|not found|NotFound|could not find|cannot find|No module named|required`)
 )
 
 // weight is higher for a failure that tells more about what keeps the project from starting.

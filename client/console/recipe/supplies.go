@@ -41,7 +41,7 @@ func (s *supplies) add(p *Project, dir, output string) bool {
 	before := s.count()
 	if before < maxSupplies {
 		packages, _ := p.missingPackages(output, s.approved)
-		s.packages = distinct(append(s.packages, packages...))
+		s.packages = distinct(slices.Concat(s.packages, packages, newerPackages(output)))
 		s.folders = distinct(append(s.folders, p.missingFolders(dir, output)...))
 		s.modulePath = distinct(append(s.modulePath, p.foldersOfModules(output)...))
 	}
@@ -79,6 +79,21 @@ func (p *Project) foldersOfModules(output string) (all []string) {
 }
 
 var missingModule = regexp.MustCompile(`No module named '([a-zA-Z]\w*)`)
+
+// What generated code says about a library that is older than its generator.
+var (
+	newerGRPC     = regexp.MustCompile(`generated code in \S+ depends on (grpcio>=\d+(?:\.\d+)*)`)
+	newerProtobuf = regexp.MustCompile(`gencode (\d+(?:\.\d+)*) runtime \d`)
+)
+
+// newerPackages returns the requirements that the project's generated code has beyond its list.
+func newerPackages(output string) []string {
+	all := captures(newerGRPC, output)
+	for _, version := range captures(newerProtobuf, output) {
+		all = append(all, "protobuf>="+version)
+	}
+	return all
+}
 
 // packageOf has the usual modules whose package has another name.
 var packageOf = map[string]string{
@@ -126,10 +141,22 @@ func (p *Project) lists(name string) bool {
 var missingFile = regexp.MustCompile(
 	`No such file or directory: '(\w[\w./-]*)'|open (\w[\w./-]*): no such file| (\w[\w./-]*) \(No such file`)
 
+var databaseFile = regexp.MustCompile(`["'](?:\./)?(\w[\w./-]*/[^"'/]*\.(?:db|sqlite3?))["']`)
+
 // missingFolders leaves out those that the project has elsewhere, which speak of a wrong working directory.
 func (p *Project) missingFolders(dir, output string) (all []string) {
+	var files []string
 	for _, m := range missingFile.FindAllStringSubmatch(output, -1) {
-		folder := path.Dir(m[1] + m[2] + m[3])
+		files = append(files, m[1]+m[2]+m[3])
+	}
+	if strings.Contains(output, "unable to open database file") { // SQLite does not say which
+		for _, file := range p.files {
+			files = append(files, captures(databaseFile, p.code(file))...)
+		}
+	}
+
+	for _, file := range files {
+		folder := path.Dir(file)
 		hasIt := slices.ContainsFunc(p.files, func(file string) bool { return strings.Contains("/"+file, "/"+folder+"/") })
 		if folder != "." && filepath.IsLocal(folder) && !hasIt {
 			all = append(all, path.Join(dir, folder))

@@ -32,10 +32,18 @@ func (f *Processes) Stacks(ctx context.Context, ids []string) map[string]crashlo
 
 	dumps := map[string]crashlog.Dump{}
 	var mu sync.Mutex
-	var wg sync.WaitGroup
+	var wg, printing sync.WaitGroup
+	printing.Add(len(ids))
 	for _, id := range ids {
 		wg.Go(func() {
-			if dump, wasAsked := f.dumpOf(ctx, id); wasAsked {
+			// A node that ends early would change where the others stand.
+			hasPrinted := sync.OnceFunc(printing.Done)
+			defer hasPrinted()
+			awaitOthers := func() {
+				hasPrinted()
+				printing.Wait()
+			}
+			if dump, wasAsked := f.dumpOf(ctx, id, awaitOthers); wasAsked {
 				mu.Lock()
 				defer mu.Unlock()
 				dumps[id] = dump
@@ -51,7 +59,7 @@ func (f *Processes) HasStacks() bool {
 	return slices.ContainsFunc(f.PIDs(), func(pid int) bool { return !stackdump.For(pid).IsEmpty() })
 }
 
-func (f *Processes) dumpOf(ctx context.Context, id string) (dump crashlog.Dump, wasAsked bool) {
+func (f *Processes) dumpOf(ctx context.Context, id string, beforeKill func()) (dump crashlog.Dump, wasAsked bool) {
 	n, err := f.node(id)
 	if err != nil || ctx.Err() != nil {
 		return dump, false
@@ -69,6 +77,7 @@ func (f *Processes) dumpOf(ctx context.Context, id string) (dump crashlog.Dump, 
 	if lack := log.dumpSince(n.dumpedAt).Lack; f.cfg.Sandbox == nil && (lack == crashlog.LacksVirtual || lack == crashlog.LacksAll) {
 		moreThreads = request.JavaThreads(ctx)
 	}
+	beforeKill()
 	n.process.kill()
 	log.add(moreThreads)
 

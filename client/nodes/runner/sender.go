@@ -299,7 +299,7 @@ func (s *sender) noteEndOfCommand(call *record.Call) {
 
 // readCallFor returns the call for a read that is no command of the set.
 func (s *sender) readCallFor(item int64) *record.Call {
-	read := testset.Command{Kind: testset.Read, Item: item, Text: "a read of item " + s.nodes.topology.ItemName(item)}
+	read := testset.Command{Kind: testset.Read, Item: item, Text: "paxbank's own read of item " + s.nodes.topology.ItemName(item)}
 	return &record.Call{Command: read, Kind: record.ReadCall}
 }
 

@@ -132,7 +132,7 @@ func (s *starter) resetAndElect(ctx context.Context) (unexpectedLeaders []string
 	}
 
 	election, unexpectedLeaders := s.waitForElectionAfterReset(ctx)
-	if election.timedOut() && ctx.Err() == nil && !s.loss.isLost() && s.proxyMayPreventElections() {
+	if election.timedOut() && ctx.Err() == nil && !s.loss.isLost() && s.proxyMayPreventElections() && s.allLiveNodesAnswer(ctx) {
 		s.proxy.keepFailedElection()
 		s.resetter.removeProxy("they elected no leader in time, so paxbank rules out its own proxy by a try without it")
 		return s.resetAndElect(ctx)
@@ -153,6 +153,13 @@ func (s *starter) waitForElectionAfterReset(ctx context.Context) (result electio
 		return s.waitForFirstLeaders(ctx, extraTime), nil // a slow bank is not reset again to get other leaders
 	}
 	return election, s.describeUnexpectedLeaders()
+}
+
+// allLiveNodesAnswer reports whether they give their status. That does not pass the proxy, so a node that gives none
+// hangs by itself, and could not be reset for another try.
+func (s *starter) allLiveNodesAnswer(ctx context.Context) bool {
+	live := s.nodes.where(func(id string) bool { return s.nodes.live[id] })
+	return !slices.Contains(s.control.statuses(ctx, live), nil)
 }
 
 // proxyMayPreventElections reports whether the proxy could be the reason for a failed election, and can be removed.

@@ -197,12 +197,13 @@ func javaThread(name, state string, body []string) thread {
 	t.state = stateInJava(state, t.frames)
 
 	released := "" // by Object.wait
+	isInWait := slices.ContainsFunc(t.frames, func(f frame) bool { return f.function == "Object.wait" })
 	for _, line := range body {
 		switch m := javaMonitor.FindStringSubmatch(line); {
 		case m == nil:
 		case m[1] == "waiting to lock":
 			t.wants = m[2]
-		case m[1] != "locked":
+		case m[1] != "locked", isInWait && released == "": // jcmd lists the released monitor as locked
 			released = m[2]
 		case m[2] != released && m[2] != t.wants:
 			t.holds = append(t.holds, m[2])

@@ -71,8 +71,10 @@ func listeningAt(proc procfs.FS, address string) (inodes []uint64) {
 		return nil
 	}
 	const listening = 10 // TCP_LISTEN
-	version4, _ := proc.NetTCP()
-	version6, _ := proc.NetTCP6() // a kernel may lack either
+	//lint:ignore SA1019 the successor is netlink, which sandboxes forbid
+	read4, read6 := proc.NetTCP, proc.NetTCP6
+	version4, _ := read4()
+	version6, _ := read6() // a kernel may lack either
 	for _, socket := range slices.Concat(version4, version6) {
 		isForTarget := socket.LocalAddr.IsUnspecified() || socket.LocalAddr.Equal(target.IP)
 		if socket.St == listening && socket.LocalPort == uint64(target.Port) && isForTarget {
