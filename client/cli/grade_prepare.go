@@ -109,7 +109,7 @@ func (p *preparation) announce() {
 	p.isAnnounced = true
 	p.options.Progress("")
 	left := p.total - p.position + 1
-	p.d.note("The grades are written. Now paxbank builds and starts %s without a description, so that `describe` need not wait. "+
+	p.d.note("The grades are written. Now paxbank builds and starts up to %s without a description, so that `describe` need not wait. "+
 		"After Ctrl-C, the same command goes on.", textfmt.Count(left, "project"))
 
 	if room := build.Room(p.options.Dependencies); room < int64(left)*build.JavaBuildSize {
