@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"paxbank/internal/lazy/regexp"
 )
@@ -107,21 +106,27 @@ func (s *splitting) accepted(offered mention) bool {
 	}
 
 	// If this program prints its tables last, and the set before has shown none yet, they are still to come.
-	return s.at < 0 || s.tablesLast == nil || !s.tablesLast() || s.hasBalances(s.parts[s.sets[s.at]])
+	return s.at < 0 || !s.printsTablesLast() || s.hasBalances(s.parts[s.sets[s.at]])
 }
 
 func (s *splitting) hasBalances(parts []Part) bool {
 	return len(s.console.Read(parts, s.bank).Balances) > 0
 }
 
-// findNames prepares beginByName. It tells from the last set whether the program prints its tables last.
+// printsTablesLast tells that from the last set. Reading is slow, so it is done at most once.
+func (s *splitting) printsTablesLast() bool {
+	if s.afterLastName != "" {
+		s.tablesLast, s.afterLastName = s.hasBalances([]Part{{Text: s.afterLastName}}), ""
+	}
+	return s.tablesLast
+}
+
+// findNames prepares beginByName.
 func (s *splitting) findNames(text string) {
 	s.named = s.console.mentions(text)
 	for _, m := range slices.Backward(s.named) {
 		if m.kind != offer {
-			s.tablesLast = sync.OnceValue(func() bool { // reading is slow, and a single set does not need it
-				return s.hasBalances([]Part{{Text: strings.Join(strings.SplitAfter(text, "\n")[m.line:], "")}})
-			})
+			s.afterLastName = strings.Join(strings.SplitAfter(text, "\n")[m.line:], "")
 			return
 		}
 	}

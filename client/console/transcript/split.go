@@ -90,7 +90,9 @@ type splitting struct {
 	found   bool      // something typed was found
 	parts   map[int][]Part
 	// tablesLast: the tables of the last set come after all that is said about it.
-	tablesLast func() bool
+	tablesLast bool
+	// afterLastName is the text from which that is still to be read, or "".
+	afterLastName string
 	// rest are the lines of the last command that were not typed yet.
 	rest Command
 }

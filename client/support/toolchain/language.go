@@ -47,7 +47,7 @@ var BuildTools = []*Language{
 // refusals match what each build tool prints when it ends a build.
 var refusals = map[string]*regexp.Regexp{
 	"maven":  regexp.MustCompile(`(?m)^\[ERROR\] .*(?:Maven|\[Help 1\])`),
-	"gradle": regexp.MustCompile(`(?m)^FAILURE: Build `),
+	"gradle": regexp.MustCompile(`(?m)^FAILURE: `),
 	"cmake":  regexp.MustCompile(`(?m)^CMake Error`),
 }
 

@@ -1,5 +1,5 @@
-// Package regexp is the part of the standard library's package that paxbank uses, with patterns that are compiled at their
-// first use. paxbank has hundreds in package variables, and a command needs few of them.
+// Package regexp has those of the standard library's regular expressions that paxbank uses. A pattern is compiled at its
+// first use, since paxbank has hundreds and a command needs few. One that is used often gets an automaton.
 package regexp
 
 import (
