@@ -25,7 +25,9 @@ func (e *TimeoutError) Error() string {
 }
 
 // Reason is the error without the text on the screen.
-func (e *TimeoutError) Reason() string { return fmt.Sprintf("waited %s for %s", e.After, e.For) }
+func (e *TimeoutError) Reason() string {
+	return fmt.Sprintf("waited %s for %s", e.After.Round(10*time.Millisecond), e.For)
+}
 
 // EndedError reports that the program ended before it was done.
 type EndedError struct {

@@ -52,6 +52,7 @@ func (l logSearch) excerpt(text string, size int) string {
 
 // proposals returns those of a recording whose answers went to a log file, or nil if no file has any.
 func (l logSearch) proposals(r *Recording, base string) (best []*Proposal) {
+	r = withoutLongAnswers(r)
 	budget, others := maxSearched, l.typedTo(r)
 	ofClient := min(len(r.Text()), maxOfPath/4) // it is read again with each path
 	for _, path := range l.logPaths(r) {
@@ -76,6 +77,27 @@ func (l logSearch) proposals(r *Recording, base string) (best []*Proposal) {
 		}
 	}
 	return best
+}
+
+// withoutLongAnswers returns a recording with only the beginning and the end of the client's long answers. They have
+// no right balance, and would be read again for each path.
+func withoutLongAnswers(r *Recording) *Recording {
+	shortened := func(text string) string {
+		const kept = maxOfPath / 32
+		if len(text) <= 4*kept {
+			return text
+		}
+		beginning := text[:strings.LastIndexByte(text[:kept], '\n')+1]
+		_, end, _ := strings.Cut(text[len(text)-kept:], "\n")
+		return beginning + end
+	}
+
+	short := *r
+	short.Typed, short.After = slices.Clone(r.Typed), shortened(r.After)
+	for i := range short.Typed {
+		short.Typed[i].Before = shortened(short.Typed[i].Before)
+	}
+	return &short
 }
 
 // typedTo returns Others without the processes to which nothing was typed. Their logs are long, and are not read

@@ -1,6 +1,7 @@
 package transcript
 
 import (
+	"slices"
 	"strings"
 
 	"paxbank/internal/lazy/regexp"
@@ -44,11 +45,22 @@ func (s passage) groups(patterns []*regexp.Regexp) map[string]string {
 			text = strings.Join(s.lines, "\n")
 		}
 		match := pattern.FindStringSubmatchIndex(text)
-		if match != nil && match[0] <= len(s.lines[0]) {
+		if match != nil && match[0] <= len(s.lines[0]) && !takesTimeForBalance(pattern, text, match) {
 			return namedGroups(pattern, text, match)
 		}
 	}
 	return nil
+}
+
+// takesTimeForBalance reports whether the balance of a match is part of a date or a time. On the 10th of a month, a
+// pattern for that has fitted all balances of 10.
+func takesTimeForBalance(pattern *regexp.Regexp, text string, match []int) bool {
+	group := pattern.SubexpIndex("balance")
+	if group < 0 {
+		return false
+	}
+	hasBalance := func(time []int) bool { return time[0] <= match[2*group] && match[2*group] < time[1] }
+	return slices.ContainsFunc(times.FindAllStringIndex(text, -1), hasBalance)
 }
 
 // namedGroups returns the groups of a match that are not empty. A number is taken whole, so that 8.5 is not read as 8.

@@ -38,29 +38,53 @@ func (p *Proposal) readField(probe *Calibration, parts []Part) []Field {
 		}
 	}
 
+	// Another number of the line may be the initial balance by chance. So a pattern that has seen a change comes first,
+	// and one that has not counts only if its lines have that number once.
+	var unproven []Field
 	for _, pattern := range shortestFirst(patterns) {
 		re, err := regexp.Compile("(?m)" + pattern)
-		if err == nil && answersReads(re, parts, possible) && answersReads(re, p.Console.beforePrompt(parts), possible) {
-			return []Field{{Text: "read: " + quoted(pattern), Sure: true, Why: fmt.Sprintf("%d reads answered in a trial run", len(possible))}}
+		if err != nil || !answersReads(re, p.Console.beforePrompt(parts), possible).fits {
+			continue
+		}
+		field := []Field{{Text: "read: " + quoted(pattern), Sure: true, Why: fmt.Sprintf("%d reads answered in a trial run", len(possible))}}
+		switch found := answersReads(re, parts, possible); {
+		case found.fits && found.showsChange:
+			return field
+		case found.fits && !found.isAmbiguous && unproven == nil:
+			unproven = field
 		}
 	}
-	return nil
+	return unproven
 }
 
-// answersReads reports whether a pattern finds one of the possible balances for each item, and no other.
-func answersReads(pattern *regexp.Regexp, parts []Part, possible map[string][]string) bool {
+// readAnswers is what a pattern finds in the output of a probe.
+type readAnswers struct {
+	fits        bool // it finds one of the possible balances for each item, and no other
+	showsChange bool // one is not the initial balance
+	isAmbiguous bool // a line has its number twice
+}
+
+// answersReads takes the initial balance of each item, and that after its transfer.
+func answersReads(pattern *regexp.Regexp, parts []Part, possible map[string][]string) (found readAnswers) {
 	answered := map[string]bool{}
 	for _, s := range passages(parts) {
 		m := s.groups([]*regexp.Regexp{pattern})
 		if m == nil || s.at.Item != "" {
 			continue
 		}
-		if balance, ok := whole(m["balance"]); !ok || !slices.Contains(possible[m["item"]], strconv.FormatInt(balance, 10)) {
-			return false
+		balance, ok := whole(m["balance"])
+		number := strconv.FormatInt(balance, 10)
+		which := slices.Index(possible[m["item"]], number)
+		if !ok || which < 0 {
+			return readAnswers{}
 		}
+
 		answered[m["item"]] = true
+		found.showsChange = found.showsChange || which > 0
+		found.isAmbiguous = found.isAmbiguous || len(capturesOf(withoutTimes(s.lines[0]), 0, number, "")) > 1
 	}
-	return len(answered) == len(possible)
+	found.fits = len(answered) == len(possible)
+	return found
 }
 
 // beforePrompt returns what the client printed of a set before it showed its prompt again.

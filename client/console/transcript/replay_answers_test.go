@@ -62,3 +62,23 @@ func TestLearnedOutcomesTellSenderFromReceiver(t *testing.T) {
 		}
 	}
 }
+
+func TestNoOtherNumberIsTakenForTheAnswerToARead(t *testing.T) {
+	bank, _ := topology.Uniform(1, 1, 30, 10)
+	set := testset.Set{Commands: []testset.Command{testset.NewTransfer(bank, 21, 22, 3), {Kind: testset.Read, Item: 21}}}
+	probe := &Calibration{Topology: bank, Sets: []testset.Set{set}}
+	for printed, want := range map[string]string{
+		"2027/01/10 04:19:50 Balance of 21: 10": "9",
+		"2027/10/03 04:10:10 Balance of 21: 7":  "9",
+		"timeout 10, Balance of 21: 7":          "9",
+		"timeout 10, Balance of 21: 10":         "",
+	} {
+		p := (&Proposal{}).with()
+		p = p.with(p.readField(probe, []Part{{Text: printed + "\n"}})...)
+		before, _, _ := strings.Cut(printed, "21: ")
+		later := passages([]Part{{Text: before + "21: 9\n"}})[0]
+		if got := later.groups(p.Console.reads)["balance"]; got != want {
+			t.Errorf("after %q, it reads %q by %v", printed, got, p.Console.reads)
+		}
+	}
+}
