@@ -156,10 +156,11 @@ const maxPauses = 30
 // pause returns the time before the next attempt. It is random, so that one of many calls finds a new leader soon.
 func (p *unaryCall) pause() time.Duration {
 	// Many calls that keep asking would slow down the election that they wait for. So the longest pause grows with the
-	// attempts, but not beyond the number of operations in flight: a single call never backs off.
+	// attempts, and with the number of operations in flight. A few calls never back off, which would add to a failover.
+	const callsPerPause = 8
 	backOff := int64(p.attempts * p.attempts)
-	inFlight := max(p.engine.active.Load(), 1)
-	longest := min(backOff, inFlight, maxPauses)
+	forLoad := max(p.engine.active.Load()/callsPerPause, 1)
+	longest := min(backOff, forLoad, maxPauses)
 	return retryPause * time.Duration(1+rand.Int64N(longest))
 }
 

@@ -147,7 +147,7 @@ func TestMissingL2IsNotGraded(t *testing.T) {
 	if err := r.Print(&b); err != nil {
 		t.Fatal(err)
 	}
-	if text := b.String(); !strings.Contains(text, "checks passed.\nNext is step 9: let Bank.Resolve settle") || !strings.Contains("\n"+text, "\nnot graded  Bank.Resolve, ") || strings.Contains(text, "missing") {
+	if text := b.String(); !strings.Contains(text, "checks passed.\nNext is step 9: let Bank.Resolve settle") || !strings.Contains("\n"+text, "\noptional    Bank.Resolve, ") || strings.Contains(text, "missing") {
 		t.Errorf("wrong report:\n%s", text)
 	}
 }
