@@ -19,7 +19,7 @@ func Lock(f *os.File) (taken bool, err error) {
 }
 
 // Unlock gives up the lock of a file.
-func Unlock(f *os.File) { _ = windows.UnLockEx(windows.Handle(f.Fd()), 0, 1, 0, beyond()) }
+func Unlock(f *os.File) { _ = windows.UnlockFileEx(windows.Handle(f.Fd()), 0, 1, 0, beyond()) }
 
 // Share waits until no other process has locked a file, and then keeps all from locking it.
 func Share(f *os.File) error { return windows.LockFileEx(windows.Handle(f.Fd()), 0, 0, 1, 0, beyond()) }
