@@ -31,7 +31,8 @@ func prepareClass(ctx context.Context, d *cli, o grade.Options, class *gradebook
 
 	p := &preparation{d: d, options: o, total: len(names)}
 	for i, name := range names {
-		if isSpent := o.Budget > 0 && time.Since(began) >= o.Budget; isSpent || ctx.Err() != nil {
+		isSpent := o.Budget > 0 && time.Since(began) >= o.Budget
+		if isSpent || ctx.Err() != nil {
 			class.Spent = class.Spent || isSpent
 			break
 		}

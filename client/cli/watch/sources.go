@@ -79,7 +79,8 @@ func rulesIn(dir string, names []string) (rules []gitignore.Pattern) {
 func (w *walker) isOutput(names []string) bool {
 	name := names[len(names)-1]
 	isUsualOutput := slices.Contains(usualOutput, name) && !slices.Contains(names, "src")
-	return slices.Contains(libraries, name) || w.guessesOutput && isUsualOutput
+	isGuessedOutput := w.guessesOutput && isUsualOutput
+	return slices.Contains(libraries, name) || isGuessedOutput
 }
 
 var (

@@ -100,7 +100,7 @@ func (c *Copy) Versions() map[string]string {
 	return versions
 }
 
-// refusal says which release of a language the project asks for in vain, or returns "".
+// refusal says which release of a language the project asks for and does not get, or returns "".
 func (c *Copy) refusal(l *toolchain.Language) string {
 	if l.Name != "python" {
 		return ""

@@ -28,7 +28,8 @@ func mostTellingFirst(threads []thread) []Stack {
 	// Python does not tell that a thread waits for a lock, but only there do many stand at one line.
 	var queues []frame
 	for _, g := range groups {
-		if g.State == waitingForLock || g.State == "" && g.Count > 1 {
+		isQueueInPython := g.State == "" && g.Count > 1
+		if g.State == waitingForLock || isQueueInPython {
 			queues = append(queues, g.own[0])
 		}
 	}
