@@ -191,6 +191,9 @@ func (t *trials) obey(line string) error {
 	switch strings.TrimSpace(line[1:]) {
 	case "back":
 		t.wantsBack = true
+	case "undo": // the program has to be operated without the line
+		t.wantsBack = true
+		return g.Handle(g.Out, line, g.Draft.Recording)
 	case "other":
 		g.chosen++
 	default:

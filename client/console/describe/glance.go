@@ -182,6 +182,18 @@ func (g *guide) tell(out io.Writer, glance *transcript.Glance) {
 		g.say(out, "[paxbank] Accounts that no transfer has touched do not have their initial balances. If the program "+
 			"has loaded old ones from a file, the trial run will look for it.")
 	}
+	if isUnmoved(glance, g.Run.On[0]) && g.once("unmoved") {
+		g.say(out, "[paxbank] No money has moved. If the program has run other transfers than those of its test file, say "+
+			"where it reads them: `@ testset: PATH`. If it has skipped rows, try `@ set_numbers: every_row`. If its servers "+
+			"were not ready, try `@ ready: 10s`.")
+	}
+}
+
+// isUnmoved reports whether a set should have changed some of the balances, and all are still the initial ones.
+func isUnmoved(glance *transcript.Glance, bank *topology.Topology) bool {
+	isWrong := func(b transcript.Compared) bool { return !b.Right }
+	isChanged := func(b transcript.Compared) bool { return b.Balance != bank.Balance(b.Item) }
+	return slices.ContainsFunc(glance.Balances, isWrong) && !slices.ContainsFunc(glance.Balances, isChanged)
 }
 
 // summaryOf returns the sentences above the balances of an answer.

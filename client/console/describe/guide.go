@@ -20,11 +20,14 @@ const startHelp = `Lines that begin with @ and a blank are for paxbank:
   @ ls TEXT, @ cat FILE list the project's files, or show one
   @ setup: COMMAND      add a step before every start
   @ process: COMMAND    add a process that starts before the servers
-  @ FIELD: VALUE        set a field of the description, such as start, dir,
-                        port, testset or env. @ FIELD: alone removes the field`
+  @ testset: PATH       the program reads its test file from this fixed path
+  @ set_numbers: every_row   it needs the number of the set in every row
+  @ FIELD: VALUE        set another field of the description, such as start,
+                        dir, port or env. @ FIELD: alone removes the field`
 
 const help = startHelp + `
   @ ready: 5s           pause this long before the first set
+  @ undo                start the program again, without your last line
   @ restart             start the program again, and forget what was typed
   @ show                show the description so far
 To explain what the program has just printed:
@@ -80,6 +83,8 @@ func (g *guide) obey(out io.Writer, line string, teacher *transcript.Teacher) er
 	switch line {
 	case "pick":
 		return g.pick(out, teacher)
+	case "undo":
+		return g.undo()
 	case "restart":
 		if err := g.setAside(); err != nil {
 			return err
@@ -93,6 +98,15 @@ func (g *guide) obey(out io.Writer, line string, teacher *transcript.Teacher) er
 		fmt.Fprintln(out, help)
 	}
 	return nil
+}
+
+// undo forgets the last typed line, which would otherwise be learned as a step of every run.
+func (g *guide) undo() error {
+	if len(g.Draft.typed()) == 0 {
+		return errors.New("nothing has been typed into the program yet")
+	}
+	g.Draft.Recording, g.proposal = g.Draft.Recording.WithoutLastLine(), nil
+	return operator.ErrChanged
 }
 
 func (g *guide) pick(out io.Writer, teacher *transcript.Teacher) error {

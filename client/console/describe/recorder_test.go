@@ -385,6 +385,38 @@ func TestLineThatEndedTheProgramIsNotTypedAgain(t *testing.T) {
 	}
 }
 
+func TestUndoForgetsTheLastLine(t *testing.T) {
+	typed := []transcript.Typed{{Before: "> ", Line: "go"}, {Before: "done\n> ", Line: "oops"}}
+	recording := &transcript.Recording{Typed: typed, After: "what?\n> ", Timings: make([]transcript.Timing, 2)}
+	g := &guide{Recorder: &Recorder{Draft: &Draft{Recording: recording}}}
+	for _, want := range []string{"> go\ndone\n> ", "> "} {
+		err := g.obey(io.Discard, "undo", nil)
+		if left := g.Draft.Recording; !errors.Is(err, operator.ErrChanged) || left.Text() != want || len(left.Timings) != len(left.Typed) {
+			t.Fatalf("%v, and the recording is %+v", err, left)
+		}
+	}
+	if err := g.obey(io.Discard, "undo", nil); err == nil || errors.Is(err, operator.ErrChanged) {
+		t.Errorf("without a line: %v", err)
+	}
+}
+
+func TestBalancesThatNoSetHasMovedGetAHint(t *testing.T) {
+	top, _ := topology.Uniform(1, 1, 30, 10)
+	for _, c := range []struct {
+		balance      int64
+		right, hints bool
+	}{{10, false, true}, {10, true, false}, {6, false, false}} {
+		printed := transcript.Compared{Right: c.right}
+		printed.Item, printed.Balance = 21, c.balance
+		g := &guide{Recorder: &Recorder{Run: &transcript.Run{On: []*topology.Topology{top}}, Wrap: strings.Clone}}
+		var said strings.Builder
+		g.tell(&said, &transcript.Glance{Set: 1, Balances: []transcript.Compared{printed}})
+		if strings.Contains(said.String(), "@ set_numbers") != c.hints {
+			t.Errorf("%+v:\n%s", c, &said)
+		}
+	}
+}
+
 func TestOnlyPrintedWordsAfterDoneAreAnExample(t *testing.T) {
 	d := &Draft{Base: "start: ./client\n", Recording: &transcript.Recording{After: "part1: set 1 (of 2) is over\n"}}
 	g := &guide{Recorder: &Recorder{Draft: d}}

@@ -61,3 +61,15 @@ func withoutEcho(printed, typed string) string {
 	}
 	return strings.TrimPrefix(rest, "\n")
 }
+
+// WithoutLastLine returns the recording as it was before its last line was typed. It must have one.
+func (r *Recording) WithoutLastLine() *Recording {
+	kept := len(r.Typed) - 1
+	earlier := *r
+	earlier.Typed, earlier.After = r.Typed[:kept], r.Typed[kept].Before
+	earlier.Timings = r.Timings[:min(kept, len(r.Timings))]
+	earlier.Listening = r.Listening[:min(kept, len(r.Listening))]
+	earlier.Others = r.Others[:min(kept+1, len(r.Others))]
+	earlier.Files = r.Files[:min(kept+1, len(r.Files))]
+	return &earlier
+}
