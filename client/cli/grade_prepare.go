@@ -29,6 +29,7 @@ func prepareClass(ctx context.Context, d *cli, o grade.Options, class *gradebook
 		return nil
 	}
 
+	o.Progress = ticking(o.Progress) // a build may be silent for minutes
 	p := &preparation{d: d, options: o, total: len(names)}
 	for i, name := range names {
 		isSpent := o.Budget > 0 && time.Since(began) >= o.Budget

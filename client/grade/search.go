@@ -7,6 +7,8 @@ import (
 	"os"
 	"slices"
 
+	"paxbank/internal/version"
+
 	"paxbank/client/console/recipe"
 	"paxbank/client/grade/disk"
 	"paxbank/client/grade/gradebook"
@@ -42,7 +44,7 @@ func (o *Opened) searchInputs() (project, machine string) {
 	provided, _ := g.Suite.HashProvided() // a build reports it
 	nodes := len(o.Plan.Sets[0].Topology.Nodes())
 	project = hash(o.source.content(), o.Build, o.ConsoleText, nodes)
-	machine = hash(g.Fetch, g.tools(), provided, g.Suite.Env, g.Suite.PythonPackages, g.Suite.Downloads, g.Suite.Limits)
+	machine = hash(version.Number, g.Fetch, g.tools(), provided, g.Suite.Env, g.Suite.PythonPackages, g.Suite.Downloads, g.Suite.Limits)
 	return project, machine
 }
 

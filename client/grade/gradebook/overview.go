@@ -62,7 +62,11 @@ func (c *Class) Overview() *overview.Class {
 			row.Sections, row.NotJudged = append(row.Sections, ran), append(row.NotJudged, notJudged(&g.Sections[i])...)
 		}
 		row.Stale, row.Doubts = g.Score != nil && g.Stale() != "", slices.Concat(failedTwice(g), doubts(g), doubtfulLosses(g), notSearched(g))
-		attention := cmp.Or(c.searched(g), Attention(g))
+		searched := c.searched(g)
+		if searched.Cause != "" && g.Review().Reason() == score.NoCommands { // the search has come after the grade
+			row.Note = searched.Cause
+		}
+		attention := cmp.Or(searched, Attention(g))
 		if attention == noPoints && doubtfulLosses(g) != nil { // it is listed with what may have cost them
 			attention = score.Review{}
 		}
