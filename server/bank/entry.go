@@ -26,9 +26,9 @@ const (
 	KindMove
 )
 
-// FormatFilter is the newest format of entries that this version reads. It adds Entry.FilterPages. Whatever older
-// servers cannot read gets a higher one, and a leader must not propose it before all followers report it.
-const FormatFilter = 4
+// Format is the newest format of entries that this version reads. It adds the short encoding of a transfer. Whatever
+// older servers cannot read gets a higher one, and a leader must not propose it before all followers report it.
+const Format = 5
 
 // Phase is the step of two-phase commit that an entry records.
 type Phase uint8
@@ -218,11 +218,14 @@ func (e *Entry) Append(b []byte) []byte {
 	return b
 }
 
-// Decode decodes into e what Append has written. Index and origin come from the
+// Decode decodes into e what Append or AppendShort has written. Index and origin come from the
 // log.
 func (e *Entry) Decode(index uint64, origin ids.Ballot, b []byte) error {
 	if len(b) < 3 {
 		return fmt.Errorf("entry %d: %d bytes are too short", index, len(b))
+	}
+	if b[0] == shortTransfer {
+		return e.decodeShort(index, origin, b)
 	}
 	e.Index, e.Origin, e.Kind, e.Phase, e.Role, e.Ended = index, origin, Kind(b[0]), Phase(b[1]), Role(b[2]), e.Ended[:0]
 	if e.Kind < KindTransfer || e.Kind > KindMove || e.Phase > PhaseAbort || e.Role > RoleParticipant {

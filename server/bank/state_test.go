@@ -259,6 +259,7 @@ func FuzzDecode(f *testing.F) {
 	f.Add(e.Append(nil))
 	end := Entry{Kind: KindEnd, Ended: []ids.Txn{txn(1, 1), txn(2, 1)}}
 	f.Add(end.Append(nil))
+	f.Add((&Entry{Kind: KindTransfer}).AppendShort(nil))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		var e, again Entry
 		if e.Decode(5, ballot1, b) != nil {

@@ -19,8 +19,8 @@ type Config struct {
 	// what this one has. It has no effect if another disk has something, or if this one has
 	// nothing. See acceptloss.go.
 	AcceptLoss bool
-	// Format is the newest format of the caller's entries that this node can read. Every vote
-	// carries it, since a leader of 0.13.0 or earlier refuses moves if a follower reports none.
+	// Format is the newest format of the caller's entries that this node can read. Every answer
+	// to a leader carries it.
 	Format uint64
 	// HeartbeatEvery is the heartbeat interval: a leader sends a heartbeat to a
 	// follower that it has sent nothing else for this long.

@@ -154,6 +154,27 @@ func TestJoiningFollowerDoesNotCount(t *testing.T) {
 	}
 }
 
+func TestLeaderKnowsWhetherAllFollowersReadItsFormat(t *testing.T) {
+	n, now := newFollower(Stable{})
+	n.cfg.Format = 5
+	n.startPreVote(now)
+	b := n.ballot
+	n.Step(now, 3, &PreVoteReply{Ballot: b, Granted: true})
+	n.Durable(now, take(n, now).Write)
+	n.Step(now, 3, &Promise{Ballot: b, Accepted: AppendAccepted(nil, nil), Disk: 3})
+
+	for _, answer := range []struct {
+		from   ids.Node
+		format uint64
+		want   bool
+	}{{3, 5, false}, {1, 4, false}, {1, 5, true}, {1, 6, true}, {3, 4, false}} {
+		n.Step(now, answer.from, &HeartbeatReply{Ballot: b, Voter: Voter{Disk: uint64(answer.from), Format: answer.format}})
+		if n.AllKnowFormat() != answer.want {
+			t.Errorf("after %+v", answer)
+		}
+	}
+}
+
 // TestNewDiskInheritsNothing: what the lost disk of a follower has acknowledged is not on
 // the new one.
 func TestNewDiskInheritsNothing(t *testing.T) {

@@ -212,6 +212,7 @@ func (n *Node) onReply(now ids.Time, p *peer, r reply) {
 		}
 	}
 	p.disk, p.joining, p.before = r.voter.Disk, r.voter.Joining, r.voter.Before
+	p.format = r.voter.Format
 	// Below the view no range is acknowledged.
 	upTo := max(r.upTo, n.accepted.first-1)
 	wasAway := p.reset || n.silent(now, p)
@@ -257,6 +258,17 @@ func (n *Node) onReply(now ids.Time, p *peer, r reply) {
 	if !p.deferred || rewound || p.backlog || p.next <= n.viewLast {
 		n.sendEntries(now, p)
 	}
+}
+
+// AllKnowFormat reports whether every follower has told this leader that it reads Config.Format. During an upgrade node
+// by node, some do not.
+func (n *Node) AllKnowFormat() bool {
+	for _, p := range n.peers {
+		if p.format < n.cfg.Format {
+			return false
+		}
+	}
+	return true
 }
 
 // leadsUntil returns when this leader has to step down, unless it hears from a quorum

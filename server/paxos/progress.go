@@ -6,6 +6,7 @@ import "paxbank/server/ids"
 // begins. The follower's state is derived from it.
 type progress struct {
 	disk      uint64 // its disk; 0: not known
+	format    uint64 // its Config.Format; 0: not known
 	joining   bool   // it has no vote
 	before    uint64 // of a joining one: the disk that its own chosen log names
 	goal      uint64 // of a joining one: the commit index that it has to reach, and since when

@@ -287,7 +287,7 @@ func (req *request) String() string {
 func (r *Replica) proposeIntra(req *request) {
 	req.state, req.waiter = stateProposed, nil
 	r.propose(&bank.Entry{Kind: bank.KindTransfer, Txn: ids.Txn{Request: req.id}, DoneBelow: req.doneBelow, Since: r.since(req),
-		PeerSeq: uint64(req.version), Transfer: req.transfer, Age: req.age})
+		PeerSeq: uint64(req.version), Transfer: req.transfer})
 }
 
 // proceedIntra proposes an intra-shard transfer that has waited. Its items are

@@ -94,7 +94,7 @@ func New(cfg Config, st paxos.Stable, now ids.Time) (*Replica, error) {
 		Nodes:             r.clusters[r.cluster],
 		Disk:              cfg.Disk,
 		AcceptLoss:        cfg.AcceptLoss,
-		Format:            bank.FormatFilter,
+		Format:            bank.Format,
 		HeartbeatEvery:    r.lim.HeartbeatEvery,
 		CommitNotifyDelay: r.lim.CommitNotifyDelay,
 		ThriftyDelay:      r.lim.ThriftyDelay,
@@ -290,7 +290,11 @@ func (r *Replica) propose(e *bank.Entry) {
 	if !r.px.IsLeader() || r.px.Ballot() != r.lead.ballot {
 		return
 	}
-	r.entryBuffer = e.Append(r.entryBuffer[:0])
+	if r.px.AllKnowFormat() {
+		r.entryBuffer = e.AppendShort(r.entryBuffer[:0])
+	} else {
+		r.entryBuffer = e.Append(r.entryBuffer[:0])
+	}
 	r.px.Propose(r.entryBuffer)
 }
 
