@@ -87,23 +87,16 @@ func execute(args []string, stdin *os.File, stdout, stderr *os.File) (code int) 
 	if len(args) > 0 && args[0] == completeCommand {
 		return codeOf(completeLine(stdout))
 	}
-	var cl commandLine
-	helped := false
-	parser, err := newParser(&cl, invoked.Command(), stdout, stderr, func() { helped = true })
-	if err != nil {
-		fmt.Fprintf(stderr, "%s: %v\n", invoked.Name(), err)
-		return result.ExitInternal
-	}
 	if len(args) == 0 {
 		args = []string{"-h"}
 	}
-	ctx, err := parser.Parse(args)
-	if helped {
-		return result.ExitPass
-	}
+	ctx, err := parse(args, stdout, stderr)
 	if err != nil {
-		printError(stderr, errors.New(plainUsage(err, parser.Model.Node, args)))
-		return result.ExitUsage
+		printError(stderr, err)
+		return codeOf(err)
+	}
+	if ctx == nil {
+		return result.ExitPass
 	}
 	d := &cli{stdin: stdin, stdout: stdout, stderr: stderr, args: args, bankNamed: os.Getenv(bankNamedVariable)}
 	chosen := ctx.Selected().Target.Addr().Interface().(command)

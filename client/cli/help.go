@@ -41,8 +41,8 @@ var commandGroups = []struct {
 
 // newParser returns the parser of the command line. exited is called after help or the
 // version was printed.
-func newParser(cl *commandLine, program string, stdout, stderr io.Writer, exited func()) (*kong.Kong, error) {
-	parser, err := kong.New(cl,
+func newParser(grammar any, program string, stdout, stderr io.Writer, exited func()) (*kong.Kong, error) {
+	parser, err := kong.New(grammar,
 		kong.Name(strings.TrimSuffix(filepath.Base(program), ".exe")),
 		kong.Vars{"version": version.Line("client")},
 		kong.Writers(stdout, stderr),
