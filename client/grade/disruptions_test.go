@@ -73,6 +73,11 @@ func TestNotesNameTheCause(t *testing.T) {
 		intake.ManifestFile: "build: sh b.sh\n" + good,
 		"b.sh":              `printf '  Could not find compiler set in environment variable CXX:\n\n  /usr/bin/c++-99.\n'; exit 2`,
 	})
+	k.add("gradle", gradetest.Files{
+		intake.ManifestFile: "build: sh b.sh\n" + good,
+		"b.sh": `echo '> Could not resolve all dependencies.'
+			echo '> Cannot find a Java installation on your machine (Linux) matching: {languageVersion=21, vendor=any}'; exit 1`,
+	})
 	for _, name := range []string{"ann", "bob", "cy"} {
 		k.add(name, gradetest.Files{"main.py": ""})
 	}
@@ -80,6 +85,7 @@ func TestNotesNameTheCause(t *testing.T) {
 	expectGrade(t, c, "ring", -1, score.DeniedCall.Cause()+": io_uring")
 	expectGrade(t, c, "crash", 0, "index out of range")
 	expectGrade(t, c, "cmake", -1, score.MissingTool.Cause())
+	expectGrade(t, c, "gradle", -1, score.MissingTool.Cause()+": Cannot find a Java installation")
 	expectGrade(t, c, "cmake", -1, "c++-99")
 	expectGrade(t, c, "ann", -1, score.BadCommand.Cause())
 	var printed strings.Builder

@@ -33,6 +33,7 @@ var (
 		`(?i)\bno (acceptable \S+ |\S+_)?compiler (could be found|found|is provided)|unknown compiler.*`,
 		`(?i)(compiler|linker):?\s+\S+\s+(not found|is not a full path)`,
 		`make(\[\d+\])?: /(usr|bin)/\S+: No such file`,
+		`(Cannot find a Java installation|No matching toolchains found).*?languageVersion=\d+`,
 	)
 	// moduleSigns are about a module that an interpreter lacks. They do not say why. Without namespaces, a package of
 	// this machine can be found and not read.
