@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"slices"
 	"strconv"
@@ -19,6 +20,7 @@ const stateTimeWait, stateListen = 0x06, 0x0a
 // Socket is a TCP, UDP or named Unix socket.
 type Socket struct {
 	Protocol   string // "tcp", "udp" or "unix"
+	IP         net.IP // its own address
 	Port, Peer int    // Peer is the port of the other end, or 0
 	Listens    bool   // for connections, so never with UDP
 	Path       string // of a Unix socket
@@ -60,7 +62,8 @@ func read[Table procfs.NetTCP | procfs.NetUDP](n Network, protocol string, v4, v
 	var all []Socket
 	for _, row := range slices.Concat(rows, rows6) {
 		all = append(all, Socket{
-			Protocol: protocol, Port: int(row.LocalPort), Peer: int(row.RemPort), Listens: row.St == stateListen, Inode: row.Inode,
+			Protocol: protocol, IP: row.LocalAddr, Port: int(row.LocalPort), Peer: int(row.RemPort),
+			Listens: row.St == stateListen, Inode: row.Inode,
 		})
 	}
 	return all, err

@@ -1,6 +1,7 @@
 package ports
 
 import (
+	"net"
 	"os"
 	"path/filepath"
 	"testing"
@@ -25,10 +26,11 @@ func TestTablesWithoutIPv6(t *testing.T) {
 	}
 	ip, ipErr := Network(dir).IP()
 	unix, unixErr := Network(dir).Unix()
+	loopback := net.IPv4(127, 0, 0, 1)
 	want := []Socket{
-		{Protocol: "tcp", Port: 8080, Listens: true, Inode: 11},
-		{Protocol: "tcp", Port: 8081, Peer: 80},
-		{Protocol: "udp", Port: 53, Inode: 12},
+		{Protocol: "tcp", IP: loopback, Port: 8080, Listens: true, Inode: 11},
+		{Protocol: "tcp", IP: loopback, Port: 8081, Peer: 80},
+		{Protocol: "udp", IP: loopback, Port: 53, Inode: 12},
 		{Protocol: "unix", Path: "/run/a.sock", Listens: true, Inode: 13},
 	}
 	if diff := cmp.Diff(want, append(ip, unix...)); diff != "" || ipErr != nil || unixErr != nil {

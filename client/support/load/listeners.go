@@ -1,13 +1,15 @@
 package load
 
 import (
-	"fmt"
 	"net"
 	"os"
 	"slices"
 	"strings"
 
 	"github.com/prometheus/procfs"
+
+	"paxbank/client/support/lists"
+	"paxbank/internal/ports"
 )
 
 // forwarders are programs that listen for another one, which may well be on this machine.
@@ -25,8 +27,8 @@ func Listeners(addresses []string) (pids []int, isAll bool) {
 	isAll = true
 	for _, address := range addresses {
 		before := len(pids)
-		for _, inode := range listeningAt(proc, address) {
-			pids = append(pids, owners[fmt.Sprintf("socket:[%d]", inode)]...)
+		for _, socket := range listeningAt(address) {
+			pids = append(pids, owners[socket.Link()]...)
 		}
 		isAll = isAll && len(pids) > before
 	}
@@ -51,37 +53,22 @@ func socketOwners(proc procfs.FS) map[string][]int {
 	return owners
 }
 
-// listeningAt returns the inodes of the sockets that listen at an address.
-func listeningAt(proc procfs.FS, address string) (inodes []uint64) {
+// listeningAt returns the sockets that listen at an address. Where the system does not tell, there are none.
+func listeningAt(address string) []ports.Socket {
 	if path, isUnix := strings.CutPrefix(address, "unix://"); isUnix {
-		sockets, err := proc.NetUNIX()
-		if err != nil {
-			return nil
-		}
-		for _, socket := range sockets.Rows {
-			if socket.Path == path {
-				inodes = append(inodes, socket.Inode)
-			}
-		}
-		return inodes
+		sockets, _ := ports.ThisNetwork.Unix()
+		return lists.Filtered(sockets, func(s ports.Socket) bool { return s.Path == path })
 	}
 
 	target, err := net.ResolveTCPAddr("tcp", address)
 	if err != nil || !isOfThisMachine(target.IP) {
 		return nil
 	}
-	const listening = 10 // TCP_LISTEN
-	//lint:ignore SA1019 the successor is netlink, which sandboxes forbid
-	read4, read6 := proc.NetTCP, proc.NetTCP6
-	version4, _ := read4()
-	version6, _ := read6() // a kernel may lack either
-	for _, socket := range slices.Concat(version4, version6) {
-		isForTarget := socket.LocalAddr.IsUnspecified() || socket.LocalAddr.Equal(target.IP)
-		if socket.St == listening && socket.LocalPort == uint64(target.Port) && isForTarget {
-			inodes = append(inodes, socket.Inode)
-		}
-	}
-	return inodes
+	sockets, _ := ports.ThisNetwork.TCP()
+	return lists.Filtered(sockets, func(s ports.Socket) bool {
+		isForTarget := s.IP.IsUnspecified() || s.IP.Equal(target.IP)
+		return s.Listens && s.Port == target.Port && isForTarget
+	})
 }
 
 func isOfThisMachine(ip net.IP) bool {
