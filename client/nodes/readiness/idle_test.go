@@ -17,3 +17,22 @@ func TestADeposedLeaderHasToCatchUpToo(t *testing.T) {
 		}
 	}
 }
+
+func TestALaterWaitCountsTheStandstillOfAnEarlierOne(t *testing.T) {
+	status := func(index uint64) *pb.StatusReply {
+		return &pb.StatusReply{NodeId: "n1", LastIndex: index, CommitIndex: index, AppliedIndex: index}
+	}
+	var earlier IdleTracker
+	for range idlePolls + 1 {
+		earlier.Observe(status(7))
+	}
+
+	for index, want := range map[uint64]bool{7: true, 8: false} {
+		var later IdleTracker
+		later.GoOnFrom(&earlier)
+		later.Observe(status(index))
+		if later.isIdle(status(index)) != want {
+			t.Errorf("at index %d it is idle: %t", index, !want)
+		}
+	}
+}

@@ -3,8 +3,8 @@ package runner
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
+	"strconv"
 	"unique"
 
 	"paxbank/client/input/outcome"
@@ -179,7 +179,7 @@ func transferText(transfer *pb.Transfer, t *topology.Topology) string {
 
 	sender := t.ItemName(transfer.GetFrom())
 	receiver := t.ItemName(transfer.GetTo())
-	return fmt.Sprintf("(%s, %s, %d)", sender, receiver, transfer.GetAmount())
+	return "(" + sender + ", " + receiver + ", " + strconv.FormatInt(transfer.GetAmount(), 10) + ")"
 }
 
 // sharedWord shortens a word from a node, and returns a copy that all equal words share. A log of a million rows then

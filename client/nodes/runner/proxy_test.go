@@ -61,3 +61,16 @@ func TestOneElectionShowsThatLinksWork(t *testing.T) {
 		t.Errorf("without a leader: %t, with one: %t, with one that is alone in its cluster: %t", none, voted, alone)
 	}
 }
+
+func TestANodeWithoutAStatusIsNoFaultOfTheProxy(t *testing.T) {
+	b, r := bank(t, Options{})
+	run(t, r, testset.Set{Number: 1, Commands: []testset.Command{read(1, 1)}})
+	starter := r.newParts(&record.Set{}).starter
+	before := starter.allLiveNodesAnswer(t.Context())
+	if err := b.Kill("n2"); err != nil {
+		t.Fatal(err)
+	}
+	if after := starter.allLiveNodesAnswer(t.Context()); !before || after {
+		t.Errorf("all nodes answer: %t, and without n2: %t", before, after)
+	}
+}
