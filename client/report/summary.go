@@ -238,7 +238,7 @@ func Summarize(run *record.Run, verdicts []result.SetVerdict) *Summary {
 		Schema: Schema, TestSet: run.TestSet, Verdict: rv.Verdict, Score: rv.Score, MaxScore: rv.MaxScore,
 		Started: run.Started.UTC().Format("2006-01-02T15:04:05.000Z07:00"), Order: run.Order, Fault: run.Fault,
 		Parts: run.Parts, Setting: run.Setting(), AttemptsAhead: run.Ahead, Version: run.Version,
-		Bank: run.Bank, Performance: performanceOf(run.Sets...), NodeCmd: run.NodeCmd, Args: run.Args, Host: run.Host, Commit: run.Commit, Containment: run.Containment,
+		Bank: run.Bank, NodeCmd: run.NodeCmd, Args: run.Args, Host: run.Host, Commit: run.Commit, Containment: run.Containment,
 		Interrupted: run.Interrupted, NodesFailed: run.NodesFailed, Error: run.Error, Causes: judge.CausesOfRun(verdicts), NotJudged: rv.NotJudged, Sets: []Set{},
 	}
 	if run.Topology != nil {
@@ -251,6 +251,11 @@ func Summarize(run *record.Run, verdicts []result.SetVerdict) *Summary {
 			set.Topology = new(record.TopologyOf(t))
 		}
 		s.Sets = append(s.Sets, set)
+	}
+	if len(s.Sets) == 1 { // measuring millions of commands again would take seconds
+		s.Performance = s.Sets[0].Performance
+	} else {
+		s.Performance = performanceOf(run.Sets...)
 	}
 	return s
 }
