@@ -61,7 +61,8 @@ func (p *Project) plans(t toolchain) (all []plan) {
 	return all
 }
 
-// plansFor returns a client with its servers, and then alone, since it may start them itself.
+// plansFor returns a client with its servers, and then alone, since it may start them itself. If its code starts
+// programs, and the instructions start no server, it comes alone first: a try with twice the servers may take minutes.
 func (p *Project) plansFor(t toolchain, client *program) []plan {
 	clientPart := func() *part {
 		return &part{role: clientRole, options: p.options(t, client, p.clientArguments(client), true)}
@@ -86,6 +87,10 @@ func (p *Project) plansFor(t toolchain, client *program) []plan {
 	}
 	together.parts = append(together.parts, clientPart())
 
+	isDocumented := func(one *program) bool { return one.documented }
+	if startsPrograms.MatchString(client.source) && !slices.ContainsFunc(servers, isDocumented) {
+		return []plan{alone, together}
+	}
 	return []plan{together, alone}
 }
 

@@ -39,8 +39,9 @@ var (
 	readsArguments = regexp.MustCompile(`os\.Args|flag\.(?:Arg|Int|Uint|String)|\bargv\[|(?:sys|process)\.argv|add_argument|` +
 		`getopt|\bargs(?:\[|\.length)|\(args\)|env::args|\bclap\b|@click|cobra`)
 	// mainParameter captures the name under which C, C++ or Java gives main its arguments.
-	mainParameter = regexp.MustCompile(`\bmain\s*\([^()]*\b(?:char|String)\b[^()]*?\b(\w+)[\s\[\]]*\)`)
-	listens       = regexp.MustCompile(`net\.Listen|ListenAndServe|\blisten\(|\.bind\(\(|ServerSocket|ServerBuilder|` +
+	mainParameter  = regexp.MustCompile(`\bmain\s*\([^()]*\b(?:char|String)\b[^()]*?\b(\w+)[\s\[\]]*\)`)
+	startsPrograms = regexp.MustCompile(`ProcessBuilder|exec\.Command|subprocess\.Popen|multiprocessing|child_process|Command::new`)
+	listens        = regexp.MustCompile(`net\.Listen|ListenAndServe|\blisten\(|\.bind\(\(|ServerSocket|ServerBuilder|` +
 		`TcpListener|add_insecure_port|start_server|AddListeningPort`)
 )
 
