@@ -25,11 +25,17 @@ type Speed struct {
 
 // Measure returns the speed of all commands of some sets together.
 func Measure(sets ...record.Set) *Speed {
-	speed := tallyCalls(sets, func(*record.Set, *record.Call) bool { return true })
+	anyHeldUp := false
+	speed := tallyCalls(sets, func(set *record.Set, call *record.Call) bool {
+		anyHeldUp = anyHeldUp || wasHeldUp(set, call)
+		return true
+	})
 	for i := range sets {
 		set := &sets[i]
 		speed.Busy += set.Busy
-		speed.Waiting += timeInFlight(set.OwnCalls(), func(call *record.Call) bool { return wasHeldUp(set, call) })
+		if anyHeldUp { // a second pass over millions of calls takes long
+			speed.Waiting += timeInFlight(set.OwnCalls(), func(call *record.Call) bool { return wasHeldUp(set, call) })
+		}
 	}
 	return speed
 }
