@@ -6,11 +6,12 @@ import (
 
 	"pgregory.net/rapid"
 
+	"paxbank/internal/testenv/seeded"
 	"paxbank/server/ids"
 )
 
 func TestShortEncodingDecodesLikeTheLongOne(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	seeded.Check(t, func(t *rapid.T) {
 		number := func(name string) uint64 { return rapid.Uint64().Draw(t, name) }
 		e := Entry{Kind: KindTransfer, DoneBelow: number("done"), PeerSeq: number("version"), Since: number("since")}
 		e.Txn.Client, e.Txn.Timestamp = number("client"), number("timestamp")
