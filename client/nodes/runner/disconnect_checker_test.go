@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"paxbank/client/input/setting"
@@ -73,14 +74,16 @@ func TestCompareBalances(t *testing.T) {
 // If a node stops answering, the message also contains the condition before that.
 func TestTimeoutNamesPreviousCondition(t *testing.T) {
 	_, r := bank(t, Options{})
-	looks := 0
-	text := r.newParts(&record.Set{}).poller.pollUntil(t.Context(), 50*time.Millisecond, owedByNobody, func(ctx context.Context) (bool, string) {
-		if looks++; looks == 1 {
-			return false, "node n4 to become idle"
+	synctest.Test(t, func(t *testing.T) { // or a busy machine could use up the time during the first look
+		looks := 0
+		text := r.newParts(&record.Set{}).poller.pollUntil(t.Context(), 50*time.Millisecond, owedByNobody, func(ctx context.Context) (bool, string) {
+			if looks++; looks == 1 {
+				return false, "node n4 to become idle"
+			}
+			return false, statusOfNode + "n4"
+		}).timeoutText
+		if !strings.HasSuffix(text, "waiting for the status of node n4, and before that for node n4 to become idle") {
+			t.Errorf("got %q", text)
 		}
-		return false, statusOfNode + "n4"
-	}).timeoutText
-	if !strings.HasSuffix(text, "waiting for the status of node n4, and before that for node n4 to become idle") {
-		t.Errorf("got %q", text)
-	}
+	})
 }
