@@ -178,6 +178,9 @@ func (s *Recorder) record(ctx context.Context) error {
 	desk := operator.Desk{Keyboard: s.Keyboard, Out: s.Out, Guide: &guide{Recorder: s, interrupted: ctx.Done()}}
 	if s.Draft.Recording != nil {
 		desk.Earlier = *s.Draft.Recording
+		if lines := len(desk.Earlier.Typed); lines > 0 && s.Keyboard.Person {
+			s.say(s.Out, "[paxbank] First paxbank types what you typed before (%s). `@ restart` forgets that.", textfmt.Count(lines, "line"))
+		}
 	}
 	r, err := operator.Record(ctx, o, desk)
 	fmt.Fprintln(s.Out)

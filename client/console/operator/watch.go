@@ -181,6 +181,7 @@ func (w *watcher) mend(ctx context.Context, defect *transcript.Defect) (typed []
 	}
 	w.show(nil)
 	w.say("%s. The keyboard is yours: type what else a set needs, or wait, and then `%s`. "+
+		"If the program has run other transfers, `@ testset: PATH` says which file it reads. "+
 		"`@ ready: 30s` pauses after the start, `@ other` tries another description, and `@ back` lets you operate the program again. "+
 		"Ctrl-D skips the trial run.", defect.Reason, goOn)
 	w.screen.repeatPrompt(w.processes.client)

@@ -136,7 +136,7 @@ func (ids requestIDs) follow(line string, named []int) []int {
 	return named
 }
 
-// Answer returns the first line that a program printed after the command for the next set, or "" if it
+// Answer returns the first line of text that a program printed after the command for the next set, or "" if it
 // showed its prompt again at once.
 func (c *Console) Answer(parts []Part) string {
 	for _, p := range parts {
@@ -145,7 +145,8 @@ func (c *Console) Answer(parts []Part) string {
 		}
 		for line := range strings.Lines(withoutEcho(Plain(p.Text), c.Next)) {
 			line = strings.TrimSpace(visible(line))
-			if line != "" && (c.Prompt == nil || !c.Prompt.MatchString(line+" ")) {
+			hasWords := strings.TrimFunc(line, separatesWords) != "" // a rule of dashes says nothing
+			if hasWords && (c.Prompt == nil || !c.Prompt.MatchString(line+" ")) {
 				return strings.ToValidUTF8(line, "?")
 			}
 		}

@@ -338,3 +338,10 @@ func TestLineThatLooksLikeAnOutcomeMayBeARead(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+func TestARuleIsNoAnswer(t *testing.T) {
+	c := &Console{}
+	if got := c.Answer([]Part{{Text: "\n======\nNo leader\n======\n"}}); got != "No leader" {
+		t.Errorf("got %q", got)
+	}
+}
