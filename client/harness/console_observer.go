@@ -62,6 +62,7 @@ func (o *consoleObserver) observe(ctx context.Context, position int, purpose exe
 	}
 	set.record.Started = began
 	set.record.Ended = time.Since(o.runStarted)
+	set.record.Console.ForcedEnd = set.run.TimedOut()
 	if set.run.Outlasted() {
 		set.record.Console.Outlasted = o.options.Console.Deadline // the deadline that the set has exceeded
 	}

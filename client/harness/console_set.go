@@ -105,6 +105,7 @@ func copyObservations(to, from *record.Set) {
 	to.Console.Exception = from.Console.Exception
 	to.Console.Replies = from.Console.Replies
 	to.Console.Outlasted = from.Console.Outlasted
+	to.Console.ForcedEnd = from.Console.ForcedEnd
 	to.Console.WaitRanOut = from.Console.WaitRanOut
 	to.Console.AtLimit = from.Console.AtLimit
 	to.Console.Unanswered = from.Console.Unanswered

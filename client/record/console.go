@@ -73,6 +73,8 @@ type Console struct {
 	// Outlasted is the description's `deadline`, if the set took longer. With kept balances it may still
 	// have ended and be judged.
 	Outlasted time.Duration `json:"outlasted_ns,omitzero"`
+	// ForcedEnd: paxbank has typed the description's `on_timeout`.
+	ForcedEnd bool `json:"forced_end,omitzero"`
 	// WaitRanOut is the description's `deadline`, if transfers were still pending after a wait of that length.
 	WaitRanOut time.Duration `json:"wait_ran_out_ns,omitzero"`
 	// AtLimit: with kept balances, the program has not answered although paxbank waited as long as it ever does.

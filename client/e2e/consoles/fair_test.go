@@ -163,6 +163,21 @@ func TestFailureAfterOnTimeoutSaysSo(t *testing.T) {
 	}
 }
 
+func TestPassAfterOnTimeoutSaysSo(t *testing.T) {
+	t.Parallel()
+	hangsAfterwards := func(t *teller, from, to, amount int) {
+		t.move(from, to, amount)
+		if from == 21 {
+			t.readLine()
+		}
+	}
+	p := newVirtualProject(t, header+"1,\"(31, 32, 1)\",\n2,\"(21, 22, 1)\",\n", newTeller(usualForm, hangsAfterwards))
+	res := p.expect(tellerConsole+"on_timeout: skip\ntimeout: 1s\ndeadline: 4s", "pass pass", "paxbank typed `on_timeout`")
+	if res.Run.Sets[0].Console.ForcedEnd {
+		t.Error("set 1 has ended by itself")
+	}
+}
+
 func TestSavedStateThatOnlyItsItemOpens(t *testing.T) {
 	t.Parallel()
 	p := newVirtualProject(t, oneSet, func(p *process) {

@@ -98,6 +98,7 @@ func QualifyPass(results finding.Results, ev *Evidence) finding.Results {
 	}
 
 	results.Add(remarkOnMissedDeadline(ev.Set)...)
+	results.Add(remarkOnForcedEnd(ev.Set)...)
 	return results
 }
 
@@ -110,6 +111,18 @@ func remarkOnMissedDeadline(set *record.Set) []finding.Finding {
 
 	f := finding.Remark(finding.KindProblem).Want("within %s", deadline).Got("later").Titled("set %d", set.Set.Number)
 	f.Explain("the set took longer than its `deadline` of %s", deadline)
+	return []finding.Finding{f}
+}
+
+// remarkOnForcedEnd returns a remark if paxbank has had to end a set, or else nil. Reports show the set as it is
+// written, and the program may not have come that far.
+func remarkOnForcedEnd(set *record.Set) []finding.Finding {
+	if !set.Console.ForcedEnd {
+		return nil
+	}
+
+	f := finding.Remark(finding.KindProblem).Want("an end").Got("none").Titled("set %d", set.Set.Number)
+	f.Explain("the set did not end, so paxbank typed `on_timeout`; the program may have skipped its last commands, also faults")
 	return []finding.Finding{f}
 }
 
