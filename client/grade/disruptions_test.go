@@ -85,8 +85,9 @@ func TestNotesNameTheCause(t *testing.T) {
 	expectGrade(t, c, "ring", -1, score.DeniedCall.Cause()+": io_uring")
 	expectGrade(t, c, "crash", 0, "index out of range")
 	expectGrade(t, c, "cmake", -1, score.MissingTool.Cause())
-	expectGrade(t, c, "gradle", -1, score.MissingTool.Cause()+": Cannot find a Java installation")
 	expectGrade(t, c, "cmake", -1, "c++-99")
+	expectGrade(t, c, "gradle", -1, score.MissingTool.Cause())
+	expectGrade(t, c, "gradle", -1, "languageVersion=21")
 	expectGrade(t, c, "ann", -1, score.BadCommand.Cause())
 	var printed strings.Builder
 	if err := c.Print(&printed); err != nil {
