@@ -212,6 +212,21 @@ func TestAFinalFailureEndsTheSearch(t *testing.T) {
 	}
 }
 
+func TestServersThatNeedTooMuchStartOnlyOnce(t *testing.T) {
+	s := files{"client.py": pyClient, "client2.py": pyClient, "server.py": pyServer}.project().Search()
+	tried, _ := search(s, func(r Recipe) (int, string) {
+		if r.Servers != "" {
+			return 0, "over the limit"
+		}
+		return 0, noServers
+	})
+
+	withServers := filter(tried, func(r Recipe) bool { return r.Servers != "" })
+	if _, failure := s.Obstacle(); len(withServers) != 1 || len(tried) != 3 || !failure.Final {
+		t.Errorf("the obstacle is %q, after %q", failure.Output, tried)
+	}
+}
+
 func TestABuildFailsOnlyOnce(t *testing.T) {
 	s := files{"Makefile": "", "client.cpp": cClient, "driver.cpp": cClient}.project().Search()
 	tried, _ := search(s, func(r Recipe) (int, string) { return BuildStep, "error of " + r.Build })

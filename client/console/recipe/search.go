@@ -28,6 +28,12 @@ func (r Recipe) Starts() []string {
 	return nonEmpty(append(slices.Clone(r.Processes), r.Servers, r.Start))
 }
 
+// startsServersOf reports whether two recipes start the same programs before their clients, and at least one.
+func (r Recipe) startsServersOf(other Recipe) bool {
+	startsAny := r.Servers != "" || r.Processes != nil
+	return startsAny && r.Servers == other.Servers && slices.Equal(r.Processes, other.Processes)
+}
+
 func nonEmpty(all []string) []string { return filter(all, func(s string) bool { return s != "" }) }
 
 // Failure says why a recipe does not work.
@@ -194,6 +200,7 @@ func (s *Search) Failed(f Failure) {
 		if startsOnlyClient := len(s.last.recipe.Starts()) <= 1; startsOnlyClient { // else it may have started its servers too
 			s.plans, s.toolchains = nil, nil
 		}
+		s.plans = slices.DeleteFunc(s.plans, func(p plan) bool { return s.recipe(p).startsServersOf(s.last.recipe) })
 		return
 	}
 
