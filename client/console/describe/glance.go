@@ -183,9 +183,9 @@ func (g *guide) tell(out io.Writer, glance *transcript.Glance) {
 			"has loaded old ones from a file, the trial run will look for it.")
 	}
 	if isUnmoved(glance, g.Run.On[0]) && g.once("unmoved") {
-		g.say(out, "[paxbank] No money has moved. If the program has run other transfers than those of its test file, say "+
-			"where it reads them: `@ testset: PATH`. If it has skipped rows, try `@ set_numbers: every_row`. If its servers "+
-			"were not ready, try `@ ready: 10s`.")
+		g.say(out, "[paxbank] No money has moved. If the program reads its test set from a file of its own, type "+
+			"`@ testset: PATH`. If it has skipped rows, try `@ set_numbers: every_row`. If its servers were not ready, "+
+			"try `@ ready: 10s`.")
 	}
 }
 

@@ -183,7 +183,6 @@ func resultOf(f recipe.Failure) recipe.Result {
 // simplest returns a recipe that has worked, without its servers if the client brings up as many by itself. Both sets
 // would run side by side where servers can share a port.
 func (s *Recorder) simplest(ctx context.Context, r recipe.Recipe, with outcome) recipe.Recipe {
-
 	given := s.Draft.given()
 	if len(r.Starts()) == 1 || given.Servers != nil {
 		return r

@@ -146,7 +146,8 @@ func (c *Console) Answer(parts []Part) string {
 		for line := range strings.Lines(withoutEcho(Plain(p.Text), c.Next)) {
 			line = strings.TrimSpace(visible(line))
 			hasWords := strings.TrimFunc(line, separatesWords) != "" // a rule of dashes says nothing
-			if hasWords && (c.Prompt == nil || !c.Prompt.MatchString(line+" ")) {
+			isPrompt := c.Prompt != nil && c.Prompt.MatchString(line+" ")
+			if hasWords && !isPrompt {
 				return strings.ToValidUTF8(line, "?")
 			}
 		}
