@@ -240,6 +240,9 @@ func (c *comparison) settings() string {
 	if mayBeOneMachine(before.Host, now.Host) {
 		now.Host = before.Host
 	}
+	if c.before.Verdict == Void || c.now.Verdict == Void { // its syncs may not have been counted, whatever the nodes report
+		now.Fsync = before.Fsync
+	}
 	for _, s := range []*Settings{&before, &now} {
 		if s.Delay == (course.Delay{}).String() { // unlike none, it costs the time of the proxy
 			s.Delay = "none, but messages pass through paxbank's proxy"

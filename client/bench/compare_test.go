@@ -197,6 +197,19 @@ func TestComparisonSaysHowADelayOfZeroDiffersFromNone(t *testing.T) {
 	}
 }
 
+func TestSyncsThatAVoidRunHasNotCountedAreNoOtherSetting(t *testing.T) {
+	before, now := measured(100), measured(100)
+	before.Settings.Fsync, now.Settings.Fsync = "counted", "not reported"
+	if got := (&comparison{before, now}).settings(); !strings.Contains(got, "not reported") {
+		t.Errorf("two runs that pass differ in %q", got)
+	}
+
+	now.Verdict = Void
+	if got := (&comparison{before, now}).settings(); got != "" {
+		t.Errorf("with a void run, the settings differ in %s", got)
+	}
+}
+
 func TestTheSettingsThatDifferHaveNoLoadThatPaxbankChose(t *testing.T) {
 	before, now := withLightLoad(time.Second, time.Millisecond), withLightLoad(time.Second, time.Millisecond)
 	before.Settings.Inflight, now.Settings.Inflight = 512, 32
