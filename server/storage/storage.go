@@ -37,7 +37,9 @@ import (
 
 // FormatVersion is the version of the format of keys and values. Directories of a
 // higher version are refused. Version 1 had no numbers for disks and no file "written".
-const FormatVersion = 2
+// Version 3 has the keys and values of 2, but its log may have short entries, which a
+// server of format 2 would take for damage.
+const FormatVersion = 3
 
 // pebbleFormat is the format of Pebble's own files. Pebble upgrades a directory to the format that it is
 // asked for when it opens it, and an older server cannot open it afterwards. So an update of Pebble must
@@ -460,6 +462,12 @@ func (s *Store) Write(records []paxos.Record) error {
 		return nil
 	}
 	b := s.db.NewBatch()
+	if hasOlderFormat := s.configured && s.version < FormatVersion; hasOlderFormat {
+		if err := b.Set(keyIdentity, encodeIdentity(FormatVersion, stamped{s.identity, s.next}), nil); err != nil {
+			return s.fail(err)
+		}
+		s.version = FormatVersion
+	}
 	var checkpoint, checkpointSeq uint64
 	frames := s.frames
 	for i := range records {

@@ -373,7 +373,7 @@ func TestOpenErrors(t *testing.T) {
 	t.Run("newer format", func(t *testing.T) {
 		dir := configured(t)
 		raw(t, dir, keyIdentity, encodeIdentity(FormatVersion+1, stamped{Identity: identity}))
-		refuse(t, dir, "has format 3, this server supports up to 2")
+		refuse(t, dir, "has format 4, this server supports up to 3")
 	})
 	t.Run("identity damaged", func(t *testing.T) {
 		dir := configured(t)

@@ -138,7 +138,28 @@ func TestFormat1IsRead(t *testing.T) {
 	}
 }
 
-// A server of the last release must be able to open the directory again, after a rollback.
+func TestTheFirstWriteRaisesTheFormat(t *testing.T) {
+	dir := t.TempDir()
+	s := open(t, dir, Options{})
+	check(t, s.Configure(identity, promise(1)))
+	check(t, s.db.Set(keyIdentity, encodeIdentity(2, stamped{identity, position{s.next.write - 1, s.next.seq}}), s.wo))
+	check(t, s.Close())
+
+	for _, want := range []uint32{2, FormatVersion} {
+		s = open(t, dir, Options{})
+		id, _ := s.Identity()
+		if s.version != want || id.Disk != identity.Disk || s.WentBack() {
+			t.Errorf("format %d, want %d; read as %+v, went back %v", s.version, want, id, s.WentBack())
+		}
+		if len(load(t, s)) == 0 {
+			t.Errorf("format %d has no records", s.version)
+		}
+		check(t, s.Write([]paxos.Record{promise(2)}))
+		check(t, s.Close())
+	}
+}
+
+// An earlier server must be able to read the identity, to say that it is too old for the directory.
 func TestPebbleFormatStays(t *testing.T) {
 	s := open(t, t.TempDir(), Options{})
 	defer s.Close()
