@@ -41,6 +41,6 @@ func findHangingNodes(e *evidence, _ *theory) []explanation {
 	}
 
 	expl.text = strings.Join(expl.nodes, " ") + ": not even Status was answered at the end. " +
-		"Do calls wait for each other (deadlock)?"
+		"Is it in a deadlock or an endless loop?"
 	return []explanation{expl}
 }
