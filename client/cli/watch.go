@@ -39,9 +39,13 @@ func (c *runCommand) watch(d *cli) (int, error) {
 	c.lastFailure = &lastFailure{}
 	w := c.watched()
 	w.Building = d.building.Load
+	var restarts watch.Restarts
 	err := w.Loop(ctx, func(attempt context.Context, changed string) error {
 		if d.idle.Store(false); changed != "" {
 			d.note("\n%s changed", changed)
+		}
+		if restarts.Stopped(changed) {
+			d.note("If the build writes %s, list it in .gitignore. Otherwise it stops every run.", changed)
 		}
 		d.parent, d.bankNamed = attempt, ""
 		if err := c.watchedRound(attempt, d); err != nil {
@@ -50,6 +54,7 @@ func (c *runCommand) watch(d *cli) (int, error) {
 		if attempt.Err() == nil {
 			d.note("\nwaiting for a change (Ctrl-C ends)")
 			d.idle.Store(true)
+			restarts.Finished()
 		}
 		return nil
 	})

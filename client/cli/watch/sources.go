@@ -18,6 +18,8 @@ type walker struct {
 	results fs.FileInfo // nil before the first run
 	// guessesOutput is set for a project without a .gitignore.
 	guessesOutput bool
+	// place is the project's path in its repository.
+	place []string
 }
 
 // walk calls found for each source. It follows links.
@@ -28,17 +30,19 @@ func (w *Watcher) walk(found func(path string, info fs.FileInfo)) {
 		return
 	}
 	results, _ := os.Stat(w.Skip)
-	_, noRules := os.Stat(filepath.Join(root, ".gitignore"))
-	(&walker{found, results, noRules != nil}).visit(root, nil, nil, []fs.FileInfo{info})
+	rules := projectRules(root)
+	(&walker{found, results, !rules.hasOwn, rules.place}).visit(root, nil, rules.patterns, []fs.FileInfo{info})
 }
 
 // visit walks a directory, which has some names below the root. above has it and the directories that lead to it.
 func (w *walker) visit(dir string, names []string, rules []gitignore.Pattern, above []fs.FileInfo) {
 	entries, _ := os.ReadDir(dir) // it may just have been removed
-	if names != nil && slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return slices.Contains(outputMarks, e.Name()) }) {
-		return
+	if names != nil {
+		if slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return slices.Contains(outputMarks, e.Name()) }) {
+			return
+		}
+		rules = slices.Concat(rules, rulesIn(dir, slices.Concat(w.place, names)))
 	}
-	rules = slices.Concat(rules, rulesIn(dir, names))
 	ignored := gitignore.NewMatcher(rules)
 
 	for _, entry := range entries {
@@ -48,7 +52,7 @@ func (w *walker) visit(dir string, names []string, rules []gitignore.Pattern, ab
 		}
 		path, below := filepath.Join(dir, name), append(slices.Clip(names), name)
 		info, err := os.Stat(path)
-		if err != nil || ignored.Match(below, info.IsDir()) && name != manifest {
+		if err != nil || ignored.Match(slices.Concat(w.place, below), info.IsDir()) && name != manifest {
 			continue
 		}
 
@@ -64,16 +68,6 @@ func (w *walker) visit(dir string, names []string, rules []gitignore.Pattern, ab
 
 // manifest is watched even if it is ignored, as a private one may be.
 const manifest = "paxbank.yaml"
-
-func rulesIn(dir string, names []string) (rules []gitignore.Pattern) {
-	text, _ := os.ReadFile(filepath.Join(dir, ".gitignore")) // most directories have none
-	for line := range strings.Lines(strings.TrimPrefix(string(text), "\ufeff")) {
-		if line = strings.TrimRight(line, "\r\n"); strings.TrimSpace(line) != "" && !strings.HasPrefix(line, "#") {
-			rules = append(rules, gitignore.ParsePattern(line, names))
-		}
-	}
-	return rules
-}
 
 // isOutput reports whether the directory with some names below the root is one of a build or of libraries.
 func (w *walker) isOutput(names []string) bool {

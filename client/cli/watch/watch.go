@@ -47,6 +47,8 @@ const (
 func (w *Watcher) Loop(ctx context.Context, run func(ctx context.Context, changed string) error) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
+	w.Inputs = slices.Concat(w.Inputs, trackedDespiteRules(ctx, w.Dir), []string{filepath.Join(w.Dir, ignoreFile)})
+
 	var err error
 	for files, path := w.scan(nil), ""; ctx.Err() == nil; {
 		attempt, cancel := context.WithCancelCause(ctx)

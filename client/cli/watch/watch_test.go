@@ -3,6 +3,7 @@ package watch
 import (
 	"maps"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -56,6 +57,62 @@ func TestWhatIsWatched(t *testing.T) {
 
 		if got := filepath.ToSlash(strings.Join(slices.Sorted(maps.Keys(new(Watcher).scan(nil))), " ")); got != want {
 			t.Errorf("with the rules %q: %s, want %s", rules, got, want)
+		}
+	}
+}
+
+func TestRulesOfTheRepositoryAndRulesForEverything(t *testing.T) {
+	for _, c := range []struct{ top, own, want string }{
+		{"lab/gen/\nbuild\n", "*.log", "bank.js src/a.js"},
+		{"/gen\n", "build", "bank.js gen/a.js src/a.js"},
+		{"gen\n", "!gen\nbuild", "bank.js gen/a.js src/a.js"},
+		{"", "*", "bank.js gen/a.js src/a.js"},
+		{"lab/\n", "gen\nbuild", "bank.js src/a.js"},
+	} {
+		top := t.TempDir()
+		testenv.WriteFiles(t, top, map[string]string{
+			".git/HEAD": "", ".gitignore": c.top, "lab/.gitignore": c.own,
+			"lab/bank.js": "x", "lab/src/a.js": "x", "lab/gen/a.js": "x", "lab/build/a.js": "x",
+		})
+		t.Chdir(filepath.Join(top, "lab"))
+
+		got := filepath.ToSlash(strings.Join(slices.Sorted(maps.Keys(new(Watcher).scan(nil))), " "))
+		if got != c.want {
+			t.Errorf("with %q above %q: %s, want %s", c.top, c.own, got, c.want)
+		}
+	}
+}
+
+func TestASourceThatGitTracksIsNotIgnored(t *testing.T) {
+	if _, err := exec.LookPath("git"); err != nil {
+		testenv.Unsupported(t, err)
+	}
+	dir := t.TempDir()
+	testenv.WriteFiles(t, dir, map[string]string{
+		".gitignore": "bank*", "src/bank/Main.java": "x", "bank.log": "x", "bank_gen.go": "x",
+	})
+	testenv.Run(t, dir, "git", "init")
+	testenv.Run(t, dir, "git", "add", "--force", "src", "bank.log")
+
+	want := []string{filepath.Join(dir, "src", "bank", "Main.java")}
+	if got := trackedDespiteRules(t.Context(), dir); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestOnlyAFileThatStopsRunAfterRunIsSuspected(t *testing.T) {
+	for changes, want := range map[string]bool{"a a a a": true, "a a a": false, "a a b a": false, "a a . a a": false} {
+		var restarts Restarts
+		suspected := false
+		for file := range strings.FieldsSeq(changes) {
+			if file == "." {
+				restarts.Finished()
+			} else {
+				suspected = restarts.Stopped(file)
+			}
+		}
+		if suspected != want {
+			t.Errorf("%s: suspected is %v", changes, suspected)
 		}
 	}
 }
