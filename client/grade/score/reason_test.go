@@ -23,7 +23,8 @@ const pageIntroduction = `# Why a score waits
 A submission that waits has no score until you [set one](grading.md#setting-a-score), or remove the cause. ` +
 	"`grade.json` has the code as `reason`. The class page says what to do. This page is generated from the source." + `
 
-` + "The party in brackets is the one that may have caused the reason. `all-waiting` does not decide the reasons with a `*`.\n"
+` + "The word in brackets says who may be at fault: the student's program, its console description, " +
+	"the machine, staff or paxbank. An override for `all-waiting` does not apply to the reasons with a `*`.\n"
 
 var headings = map[Effect]string{
 	LostOnNodes:   "An undecided set earns 0 for a gRPC bank, and a console goes to staff",

@@ -282,7 +282,7 @@ var Reasons = []Meaning{
 	},
 	{
 		Reason: BadManifest, Party: OfProgram, Effect: Waits, Remedy: EditManifest,
-		Cause: "its manifest has errors",
+		Cause: "its paxbank.yaml has errors",
 		Next:  "Correct its paxbank.yaml and grade it again, or set a score in `overrides`.",
 	},
 	{
