@@ -91,7 +91,11 @@ func (r *confirmation) confirm(ctx context.Context, p *transcript.Proposal, what
 	*r.pauses--
 	what += fmt.Sprintf(", after a pause of %s", min(paused.Console.Ready, p.Console.Deadline))
 	ran := r.run(ctx, paused, paused.Console, r.calibration, what, helpIfWrong)
-	if !ran || confirmed != nil && !r.last.Flawless() {
+	if !ran {
+		return confirmed
+	}
+	if confirmed != nil && !r.last.Flawless() {
+		r.tell("some balances are wrong after the pause too, so the description gets no pause")
 		return confirmed
 	}
 	p = r.helped(p)
