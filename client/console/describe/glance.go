@@ -45,6 +45,7 @@ func (g *guide) remark(out io.Writer, glance *transcript.Glance, unread string) 
 		}
 	case glance.Balances != nil:
 		g.tell(out, glance)
+		g.tellGuessedSet(out, glance)
 	case unread != "" && g.once(unread):
 		g.say(out, "[paxbank] paxbank saw no balance there. If there was one, type `@ pick`.")
 	}
@@ -186,6 +187,16 @@ func (g *guide) tell(out io.Writer, glance *transcript.Glance) {
 		g.say(out, "[paxbank] No money has moved. If the program reads its test set from a file of its own, type "+
 			"`@ testset: PATH`. If it has skipped rows, try `@ set_numbers: every_row`. If its servers were not ready, "+
 			"try `@ ready: 10s`.")
+	}
+}
+
+// tellGuessedSet says so if balances are wrong for a set whose number is only a guess.
+func (g *guide) tellGuessedSet(out io.Writer, glance *transcript.Glance) {
+	isGuessed := g.proposal.Console.RunsFirst && !g.Draft.given().RunsFirst && glance.Set != g.Run.Sets[0].Number
+	anyWrong := slices.ContainsFunc(glance.Balances, func(b transcript.Compared) bool { return !b.Right })
+	if isGuessed && anyWrong && g.once("guessed set") {
+		g.say(out, "[paxbank] Set %d is a guess: it assumes that the program ran the first set by itself. "+
+			"The next set will show more.", glance.Set)
 	}
 }
 

@@ -48,6 +48,7 @@ To type into a server, begin the line with its name: @n1 PrintDB`
 type guide struct {
 	*Recorder
 	interrupted <-chan struct{}
+	records     bool              // the person operates the program
 	offer       *transcript.Offer // or nil
 	hinted      map[string]bool   // what was said once
 }
@@ -152,8 +153,19 @@ func (g *guide) field(out io.Writer, teacher *transcript.Teacher, key, value str
 	if err := g.changeField(key, value); err != nil {
 		return err
 	}
+	if g.proposal != nil { // which is what gets saved
+		g.propose()
+	}
+	if g.records && slices.Contains(forLaterRuns, key) {
+		g.say(out, "[paxbank] `%s` is changed. The program needs no new start for that.", key)
+		return g.save()
+	}
 	return operator.ErrChanged
 }
+
+// forLaterRuns are fields that do not affect a program which a person operates. They need no new start, which may take
+// minutes.
+var forLaterRuns = []string{"restart", "settle", "read", "outcome", "performance", "tables"}
 
 func (g *guide) learnPattern(out io.Writer, key, pattern string, err error) error {
 	if err != nil {

@@ -175,7 +175,8 @@ func (s *Recorder) record(ctx context.Context) error {
 			"Run two sets. After each, print a few balances and the whole database. %sThen press Ctrl-D. "+
 			"`@ help` shows what you can tell paxbank.\n", escape.Text(o.Name), views)
 	}
-	desk := operator.Desk{Keyboard: s.Keyboard, Out: s.Out, Guide: &guide{Recorder: s, interrupted: ctx.Done()}}
+	g := &guide{Recorder: s, interrupted: ctx.Done(), records: true}
+	desk := operator.Desk{Keyboard: s.Keyboard, Out: s.Out, Guide: g}
 	if s.Draft.Recording != nil {
 		desk.Earlier = *s.Draft.Recording
 		if lines := len(desk.Earlier.Typed); lines > 0 && s.Keyboard.Person {

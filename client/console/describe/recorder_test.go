@@ -461,6 +461,44 @@ func TestWrongBalancesCountAsRead(t *testing.T) {
 	}
 }
 
+// afterOneSet returns the guide of a person who has typed one command for a set and one for a balance.
+func afterOneSet(t *testing.T, balances string) (*guide, *transcript.Recording) {
+	top, _ := topology.Uniform(1, 3, 30, 10)
+	file, _ := testset.Parse("t.csv", []byte("1,\"(21, 22, 3)\",\"[n1, n2, n3]\"\n2,\"(21, 22, 4)\",\"[n1, n2]\"\n"))
+	run := &transcript.Run{Sets: []*testset.Set{&file.Sets[0], &file.Sets[1]}, On: []*topology.Topology{top, top}}
+	g := &guide{records: true, Recorder: &Recorder{
+		Run: run, Draft: &Draft{Base: "start: ./client\n"}, Wrap: strings.Clone, Path: filepath.Join(t.TempDir(), "a.yaml"),
+	}}
+	typed := []transcript.Typed{{Before: "> ", Line: "go"}, {Before: "> ", Line: "b 21"}}
+	return g, &transcript.Recording{Typed: typed, After: balances + "\n> "}
+}
+
+func TestATypedFieldIsSavedAndRestartsOnlyIfItHasTo(t *testing.T) {
+	for field, restarts := range map[string]bool{"restart: 'after_crash'": false, "ready: '30s'": true} {
+		g, r := afterOneSet(t, "n1: 7, n2: 7, n3: 7")
+		(<-g.Answered(r))(io.Discard)
+
+		err := g.Handle(io.Discard, "@ "+field, r)
+		if errors.Is(err, operator.ErrChanged) != restarts || g.save() != nil {
+			t.Errorf("%s: %v", field, err)
+		}
+		if draft, _ := os.ReadFile(g.Path + DraftEnding); !strings.Contains(string(draft), field) {
+			t.Errorf("the draft lacks %s:\n%s", field, draft)
+		}
+	}
+}
+
+func TestAGuessedSetIsCalledAGuess(t *testing.T) {
+	for balances, isGuess := range map[string]bool{"n1: 9, n2: 6, n3: 10": true, "n1: 7, n2: 7, n3: 3": false} {
+		g, r := afterOneSet(t, balances)
+		var said strings.Builder
+		(<-g.Answered(r))(&said)
+		if strings.Contains(said.String(), "after set 2") != isGuess || strings.Contains(said.String(), "Set 2 is a guess") != isGuess {
+			t.Errorf("%s:\n%s", balances, &said)
+		}
+	}
+}
+
 func TestSetsWithLFNeedAView(t *testing.T) {
 	top, _ := topology.Uniform(1, 3, 30, 10)
 	file, _ := testset.Parse("t.csv", []byte("1,\"(21, 22, 3)\"\n"))
